@@ -17,7 +17,7 @@
 import type { Clock } from "../base/clock.ts";
 import { sleep } from "../base/waits.ts";
 import type { ElectionHandle, ShardStop } from "../host/election_handle.ts";
-import type { FenceHolder, FenceWatcher } from "../host/holder.ts";
+import type { FenceHolder, FenceWatcher } from "../host/work/holder.ts";
 import type { StopTally } from "./stop_tally.ts";
 
 /** When the repeats come, as shares of their time. The first cures a dead connection, and the last leaves time to save. */

@@ -13,7 +13,7 @@
  */
 
 import { ON_CHANGING } from "../base/change_advice.ts";
-import type { FenceHolder, Loop } from "../host/holder.ts";
+import type { FenceHolder, Loop } from "../host/work/holder.ts";
 import { FENCE } from "./errors.ts";
 
 const TWO_LOOPS = FENCE.message(

@@ -8,7 +8,7 @@
 
 import { describe, StateError } from "../base/errors.ts";
 import { textBytes } from "../core/message/size.ts";
-import type { FenceHolder, FiringId } from "../host/holder.ts";
+import type { FenceHolder, FiringId } from "../host/work/holder.ts";
 import { FENCE, SAVE } from "./errors.ts";
 
 const FENCE_FIELD = "democracy-fence";

@@ -14,7 +14,7 @@ import { LIMITS } from "../base/limits.ts";
 import { Semaphore } from "../base/semaphore.ts";
 import { unlessAborted } from "../base/waits.ts";
 import type { Fencing, MintRequest } from "../contracts/fencing.ts";
-import { StandAside } from "./stand_aside.ts";
+import { StandAside } from "./work/stand_aside.ts";
 import { TroubleLog } from "../base/log/trouble.ts";
 import type { Log } from "../base/log/events.ts";
 

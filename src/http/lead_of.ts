@@ -6,7 +6,7 @@
 
 import type { Shard } from "../api/shard.ts";
 import type { LeadContext } from "../host/work/lead_tasks.ts";
-import type { AdmittedRequest, RequestGate } from "../host/work/request_gate.ts";
+import type { AdmittedRequest, RequestGate } from "../host/http/request_gate.ts";
 
 // A property, because a WeakMap would cost a large part of a small request's time. It uses the global symbol registry,
 // because a program may load the package both with `import` and with `require`.

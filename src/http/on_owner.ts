@@ -8,7 +8,7 @@ import type { Spread } from "../api/spread.ts";
 import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
-import { type GatedShards, shardsOf } from "../host/work/gated_shards.ts";
+import { type GatedShards, shardsOf } from "../host/http/gated_shards.ts";
 import type { ShardRequest } from "./lead_of.ts";
 import { type LeaderMiddleware, routedMiddleware } from "./middleware.ts";
 import { routedHandler } from "./on_leader.ts";

@@ -5,8 +5,8 @@
  */
 
 import type { LeaderInfo } from "../core/effect.ts";
-import type { GatedShards } from "../host/work/gated_shards.ts";
-import type { RequestGate, RoutingScope } from "../host/work/request_gate.ts";
+import type { GatedShards } from "../host/http/gated_shards.ts";
+import type { RequestGate, RoutingScope } from "../host/http/request_gate.ts";
 
 /** Where a request can run. */
 export interface Route {

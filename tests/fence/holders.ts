@@ -1,6 +1,6 @@
 /** Holders for the tests of the fence. Unlike `support.ts`, this loads no driver. */
 
-import { holderOf, setHolder } from "../../src/host/holder.ts";
+import { holderOf, setHolder } from "../../src/host/work/holder.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 
 /** Returns a logger, and its warnings and errors. */

@@ -4,7 +4,7 @@ import { assertEquals, assertRejects, assertStrictEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { NEEDS_A_NAME } from "../../src/base/change_advice.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
-import { holderOf } from "../../src/host/holder.ts";
+import { holderOf } from "../../src/host/work/holder.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { STEADY } from "../support/harness/members.ts";

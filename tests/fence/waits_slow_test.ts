@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { fence, FencedError } from "../../src/fence/mod.ts";
-import { holderOf } from "../../src/host/holder.ts";
+import { holderOf } from "../../src/host/work/holder.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../witness/support.ts";

@@ -40,7 +40,7 @@ Deno.test("an exit keeps the leads while it sends the last messages, and drops t
 /** Exits during a run, and returns when the member has left and given up. The store never takes the member's end. */
 async function exitInRun({ isAnswered, lastWrite }) {
   const program = `
-    import { closeWithProcess } from "./src/host/process/departure.ts";
+    import { closeWithProcess } from "./src/host/departure.ts";
     import { Latch } from "./src/ipc/latch.ts";
     let now = 0;
     performance.now = () => now;

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { StandAside } from "../../src/host/stand_aside.ts";
+import { StandAside } from "../../src/host/work/stand_aside.ts";
 
 Deno.test("the time aside doubles up to its limit, in whole ms, and starts anew after a reset", () => {
   const aside = new StandAside(101, 300, { now: () => 0, jitter: () => 0 });

@@ -3,8 +3,8 @@
 import { assert, assertAlmostEquals, assertEquals, assertMatch, assertStrictEquals, assertThrows } from "@std/assert";
 import { mustRun, ROOT } from "../../scripts/base/process.ts";
 import { LIMITS } from "../../src/base/limits.ts";
-import { drainOf } from "../../src/host/member_drain.ts";
-import { shardsOf } from "../../src/host/work/gated_shards.ts";
+import { drainOf } from "../../src/host/http/member_drain.ts";
+import { shardsOf } from "../../src/host/http/gated_shards.ts";
 import { drain, leadOf, onLeader, onOwner, ownerMiddleware } from "../../src/http/mod.ts";
 import { readHold } from "../../src/http/options.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { fence } from "../../src/fence/mod.ts";
-import { holderOf } from "../../src/host/holder.ts";
+import { holderOf } from "../../src/host/work/holder.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";

@@ -1,7 +1,7 @@
 /** Firings and retries that are owed when a command comes, or when their leader cannot claim them. */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { holderOf } from "../../src/host/holder.ts";
+import { holderOf } from "../../src/host/work/holder.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { pausesIn, withPause } from "../../src/jobs/rules/pauses.ts";
 import { cluster, logged, refusal, said, SECOND, skew, through } from "./scene.ts";

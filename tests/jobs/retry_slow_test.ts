@@ -1,7 +1,7 @@
 /** A firing that has begun can always be finished. */
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { holderOf } from "../../src/host/holder.ts";
+import { holderOf } from "../../src/host/work/holder.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";

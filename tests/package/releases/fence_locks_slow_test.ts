@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { LAST_RELEASE } from "../../../scripts/release/releases.ts";
 import { fence } from "../../../src/fence/mod.ts";
-import { holderOf, setHolder } from "../../../src/host/holder.ts";
+import { holderOf, setHolder } from "../../../src/host/work/holder.ts";
 import { leads, openDatabase } from "../../fence/support.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";

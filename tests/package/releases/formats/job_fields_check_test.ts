@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { mapStore } from "../../../support/harness/map_store.ts";
 import { quiet } from "../../../support/harness/members.ts";
 import { fence } from "../../../../src/fence/mod.ts";
-import { holderOf } from "../../../../src/host/holder.ts";
+import { holderOf } from "../../../../src/host/work/holder.ts";
 import * as today from "../../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../../src/testing/mod.ts";
 import { skipIf } from "../../../tools.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { holderOf } from "../../../../src/host/holder.ts";
+import { holderOf } from "../../../../src/host/work/holder.ts";
 import type { JobContext } from "../../../../src/jobs/mod.ts";
 import { describeRun, type History, isActive, type Run } from "./history.ts";
 import { type JobName, SECOND } from "./plan.ts";

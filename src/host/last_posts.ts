@@ -5,10 +5,10 @@
  * @module
  */
 
-import type { ResignReason } from "../../core/effect.ts";
-import { Broadcast } from "../../ipc/broadcast.ts";
-import type { Settings } from "../../ipc/settings.ts";
-import type { ElectionHandle } from "../election_handle.ts";
+import type { ResignReason } from "../core/effect.ts";
+import { Broadcast } from "../ipc/broadcast.ts";
+import type { Settings } from "../ipc/settings.ts";
+import type { ElectionHandle } from "./election_handle.ts";
 
 /** Posts `resigned`, and that no leader is known, for each lead whose end the worker has not reported. */
 export function postResignations(

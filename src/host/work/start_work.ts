@@ -5,8 +5,8 @@
  * @module
  */
 
-import { SYSTEM_CLOCK } from "../base/clock.ts";
-import { endsWithin } from "../base/waits.ts";
+import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { endsWithin } from "../../base/waits.ts";
 
 /** The longest wait, in ms, so that a disk that hangs cannot hold the close. */
 const MAX_WAIT = 1000;

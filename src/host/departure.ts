@@ -8,18 +8,18 @@
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
-import type { ResolvedOptions } from "../../options/resolved_options.ts";
-import type { ElectionHandle } from "../election_handle.ts";
-import { Latch } from "../../ipc/latch.ts";
-import type { Witness } from "../../contracts/witness.ts";
-import { atExit, type Recording } from "./exit.ts";
-import type { CloseRequest } from "../life.ts";
-import type { LoopClient } from "../loop_client.ts";
-import { warnOfProcessOne } from "./process_one.ts";
-import { closeOn, type Watch } from "./signals.ts";
-import { holdClosedErrors } from "./uncaught.ts";
-import type { Log } from "../../base/log/events.ts";
+import { onAbort } from "../base/abort.ts";
+import type { ResolvedOptions } from "../options/resolved_options.ts";
+import type { ElectionHandle } from "./election_handle.ts";
+import { Latch } from "../ipc/latch.ts";
+import type { Witness } from "../contracts/witness.ts";
+import { atExit, type Recording } from "./process/exit.ts";
+import type { CloseRequest } from "./life.ts";
+import type { LoopClient } from "./loop_client.ts";
+import { warnOfProcessOne } from "./process/process_one.ts";
+import { closeOn, type Watch } from "./process/signals.ts";
+import { holdClosedErrors } from "./process/uncaught.ts";
+import type { Log } from "../base/log/events.ts";
 
 /** The signal that a platform sends when it replaces this process. */
 const REPLACED = "SIGTERM";

@@ -8,8 +8,8 @@
  * @module
  */
 
-import { jobHostOf } from "../job_host.ts";
-import type { RemovalListener, TypedEvents } from "./events.ts";
+import { jobHostOf } from "./job_host.ts";
+import type { RemovalListener, TypedEvents } from "./events/events.ts";
 
 /** Adds a listener to a `Democracy`, and returns a function that removes it. */
 export function onRemoval(democracy: TypedEvents, listener: RemovalListener): () => void {

@@ -9,13 +9,13 @@
  * @module
  */
 
-import { ofThisRelease } from "../base/release.ts";
-import { VERSION } from "../base/version.ts";
-import { SYSTEM_CLOCK } from "../base/clock.ts";
-import { messagesIn } from "../base/error_code.ts";
-import { type Log, secondsOf } from "../base/log/events.ts";
-import { warnOnceTo } from "../base/log/warning_limiter.ts";
-import { randomBoot } from "../ipc/random_boot.ts";
+import { ofThisRelease } from "../../base/release.ts";
+import { VERSION } from "../../base/version.ts";
+import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { messagesIn } from "../../base/error_code.ts";
+import { type Log, secondsOf } from "../../base/log/events.ts";
+import { warnOnceTo } from "../../base/log/warning_limiter.ts";
+import { randomBoot } from "../../ipc/random_boot.ts";
 
 /** A member, as the fence's table names it. */
 export interface Identity {

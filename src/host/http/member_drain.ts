@@ -7,13 +7,13 @@
  * @module
  */
 
-import { ofThisRelease } from "../base/release.ts";
-import { VERSION } from "../base/version.ts";
-import type { Clock } from "../base/clock.ts";
-import type { Log } from "../base/log/events.ts";
-import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
-import type { Roster } from "./roster.ts";
-import type { RequestGate, RoutingScope } from "./work/request_gate.ts";
+import { ofThisRelease } from "../../base/release.ts";
+import { VERSION } from "../../base/version.ts";
+import type { Clock } from "../../base/clock.ts";
+import type { Log } from "../../base/log/events.ts";
+import type { ElectionHandle, HandleOwner } from "../election_handle.ts";
+import type { Roster } from "../roster.ts";
+import type { RequestGate, RoutingScope } from "./request_gate.ts";
 
 /** What a drain needs of its member. */
 export interface DrainedMember {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { Backoff } from "../base/backoff.ts";
-import type { Clock } from "../base/clock.ts";
+import { Backoff } from "../../base/backoff.ts";
+import type { Clock } from "../../base/clock.ts";
 
 /**
  * The times for which a member stands aside after one kind of failure. Each consecutive failure doubles the time, until

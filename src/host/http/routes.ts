@@ -5,15 +5,15 @@
  * @module
  */
 
-import type { HandOverTimes } from "../base/hand_over_times.ts";
-import type { Log } from "../base/log/events.ts";
-import type { ResignReason } from "../core/effect.ts";
-import type { FenceHolder, Identity } from "./holder.ts";
-import type { Roster } from "./roster.ts";
-import type { LeaseChecks } from "./work/lead_tasks.ts";
-import { type GatedShard, RequestGate } from "./work/request_gate.ts";
-import { MAY_OVERLAP, type Unfinished } from "./work/running_work.ts";
-import type { Work } from "./work/work.ts";
+import type { HandOverTimes } from "../../base/hand_over_times.ts";
+import type { Log } from "../../base/log/events.ts";
+import type { ResignReason } from "../../core/effect.ts";
+import type { FenceHolder, Identity } from "../work/holder.ts";
+import type { Roster } from "../roster.ts";
+import type { LeaseChecks } from "../work/lead_tasks.ts";
+import { type GatedShard, RequestGate } from "./request_gate.ts";
+import { MAY_OVERLAP, type Unfinished } from "../work/running_work.ts";
+import type { Work } from "../work/work.ts";
 
 const OUTLASTS_STOP = 'outlasts the call of "stop". Unless its response has begun, it gets a 502';
 const OUTLASTS_WORK = "outlasts the leader's work. Unless it is a GET or HEAD, it gets a 502";

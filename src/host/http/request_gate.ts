@@ -18,9 +18,9 @@ import type { HandOverTimes } from "../../base/hand_over_times.ts";
 import { unlessAborted } from "../../base/waits.ts";
 import type { Log } from "../../base/log/events.ts";
 import type { LeaderInfo, ResignReason } from "../../core/effect.ts";
-import { setHolder } from "../holder.ts";
-import { type LeadContext, LeadTasks, type LeaseChecks } from "./lead_tasks.ts";
-import type { Office } from "./work.ts";
+import { setHolder } from "../work/holder.ts";
+import { type LeadContext, LeadTasks, type LeaseChecks } from "../work/lead_tasks.ts";
+import type { Office } from "../work/work.ts";
 
 /** An election or a spread, as the HTTP wrappers see it. Its requests share their limits and warnings. */
 export interface RoutingScope {
