@@ -8,12 +8,12 @@
  * @module
  */
 
-import { jobHostOf } from "./job_host.ts";
+import { memberOf } from "./door.ts";
 import type { RemovalListener, TypedEvents } from "./events/events.ts";
 
 /** Adds a listener to a `Democracy`, and returns a function that removes it. */
 export function onRemoval(democracy: TypedEvents, listener: RemovalListener): () => void {
-  const listeners = jobHostOf(democracy)!.removalListeners;
+  const listeners = memberOf(democracy)!.removalListeners;
   listeners.add(listener);
   return () => void listeners.delete(listener);
 }

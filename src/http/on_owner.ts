@@ -8,7 +8,8 @@ import type { Spread } from "../api/spread.ts";
 import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
-import { type GatedShards, shardsOf } from "../host/http/gated_shards.ts";
+import { partOf } from "../host/door.ts";
+import type { GatedShards } from "../host/http/gated_shards.ts";
 import type { ShardRequest } from "./lead_of.ts";
 import { type LeaderMiddleware, routedMiddleware } from "./middleware.ts";
 import { routedHandler } from "./on_leader.ts";
@@ -86,7 +87,7 @@ export function ownerMiddleware<Given extends object = Record<string, any>, Repl
 
 function readShards(spread: unknown, choose: unknown): GatedShards {
   checkRuntime();
-  const shards = shardsOf(spread);
+  const shards = partOf(spread, "spread")?.shards?.();
   if (shards === undefined) throw OWNER.wrongType("spread", "the result of spread()", spread);
   OWNER.callable("choose", choose);
   return shards;

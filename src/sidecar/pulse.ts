@@ -6,7 +6,7 @@
 
 import { clearInterval, setInterval } from "node:timers";
 import type { Democracy } from "../api/democracy.ts";
-import { jobHostOf } from "../host/job_host.ts";
+import { memberOf } from "../host/door.ts";
 
 /** Checks without progress before the loop is considered dead. */
 const STALLED_CHECKS = 3;
@@ -51,7 +51,7 @@ export class Pulse {
   #look(): void {
     const ticks = this.#count();
     // A running loop that has never ticked waits for its discovery, which a restart would not hurry.
-    const isWaiting = ticks === 0 && !jobHostOf(this.#democracy)!.over.aborted;
+    const isWaiting = ticks === 0 && !memberOf(this.#democracy)!.over.aborted;
     this.#stalledChecks = !isWaiting && ticks === this.#ticks ? this.#stalledChecks + 1 : 0;
     this.#ticks = ticks;
   }

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, NamedElection, Spread } from "../../mod.ts";
 import { ROOT } from "../../scripts/base/process.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { Admin } from "../../src/jobs/admin.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { attach } from "../../src/view/mod.ts";

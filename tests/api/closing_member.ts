@@ -2,7 +2,7 @@
 
 import { assert } from "@std/assert";
 import { once } from "node:events";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { logged } from "../support/harness/logged.ts";

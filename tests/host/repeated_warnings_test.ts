@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { Waiter } from "../../src/fence/waiter.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { logged } from "../support/harness/logged.ts";

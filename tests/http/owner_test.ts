@@ -3,8 +3,7 @@
 import { assert, assertAlmostEquals, assertEquals, assertMatch, assertStrictEquals, assertThrows } from "@std/assert";
 import { mustRun, ROOT } from "../../scripts/base/process.ts";
 import { LIMITS } from "../../src/base/limits.ts";
-import { drainOf } from "../../src/host/http/member_drain.ts";
-import { shardsOf } from "../../src/host/http/gated_shards.ts";
+import { memberOf, partOf } from "../../src/host/door.ts";
 import { drain, leadOf, onLeader, onOwner, ownerMiddleware } from "../../src/http/mod.ts";
 import { readHold } from "../../src/http/options.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
@@ -107,7 +106,7 @@ Deno.test("a second Ctrl-C ends the wait for a request, and the shard still stop
   const { member, steps } = await busyOwner(network, 600_000);
   const from = network.now;
   const closed = member.close();
-  for (const { running } of drainOf(member).member.handles()) running.abandon(); // as `departure.ts` does
+  for (const { running } of memberOf(member).drain.member.handles()) running.abandon(); // as `departure.ts` does
   await network.until(() => steps.includes("saved"));
   assertAlmostEquals(network.now - from, 500, 100);
   await closed;
@@ -293,7 +292,7 @@ Deno.test("wrong arguments are refused when the wrapper is created", () => {
 
 Deno.test("the default hold counts patience twice", () => {
   const shards = new FakeDemocracy().spread([], { start() {} }, { patience: 4000 });
-  assertEquals(readHold({}, shardsOf(shards)), 12_000);
+  assertEquals(readHold({}, partOf(shards, "spread").shards()), 12_000);
 });
 
 /** Returns the owner among three members of a shard whose `stop` takes `ms`, with a `patience` of 10 s. */

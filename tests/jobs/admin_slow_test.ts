@@ -1,7 +1,7 @@
 /** Commands and the history, through a member and through the store alone. */
 
 import { assert, assertEquals, assertLess, assertRejects, assertThrows } from "@std/assert";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { addName } from "../../src/jobs/records/names.ts";

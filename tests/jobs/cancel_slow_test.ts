@@ -1,7 +1,7 @@
 /** `cancel`, and how soon a command arrives. */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";

@@ -7,7 +7,7 @@ import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { schedule } from "../../src/jobs/schedule.ts";
 import { quiet } from "../support/harness/members.ts";
 

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { holderOf } from "../../src/host/work/holder.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";

@@ -1,6 +1,6 @@
 /** Members that run jobs in virtual time. */
 
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { quiet } from "../support/harness/members.ts";
 import { CLUSTER, fleet } from "../protocol/witness/fleet.ts";
 

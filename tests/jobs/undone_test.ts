@@ -2,7 +2,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { firingNotes, jobLines } from "../../src/cli/job_lines.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { endedIn, withoutRetriable } from "../../src/jobs/records/firing.ts";
 import { Firings } from "../../src/jobs/rules/firings.ts";

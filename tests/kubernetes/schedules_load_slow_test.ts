@@ -3,7 +3,7 @@
 import { assertEquals, assertLessOrEqual } from "@std/assert";
 import { sleep } from "../../src/base/waits.ts";
 import { withTraits } from "../../src/contracts/store_traits.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { readHistory } from "../../src/jobs/records/history.ts";

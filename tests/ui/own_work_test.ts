@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { sleep } from "../../src/base/waits.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { onLeader } from "../../src/http/mod.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";

@@ -1,7 +1,7 @@
 /** Members and their jobs on a pool whose server fails, in virtual time. */
 
 import { assert, assertEquals, assertLessOrEqual, assertMatch } from "@std/assert";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { LockedError } from "../../src/witness/connection/link.ts";

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { LIMITS } from "../../src/base/limits.ts";
-import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { onPlatform } from "../../src/host/platform.ts";
 import { Backlog } from "../../src/ipc/backlog.ts";
 import { localThread } from "../../src/ipc/port.ts";

@@ -7,29 +7,38 @@
  * @module
  */
 
-import { ofThisRelease } from "../../base/release.ts";
-import { VERSION } from "../../base/version.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Log } from "../../base/log/events.ts";
-import type { ElectionHandle, HandleOwner } from "../election_handle.ts";
-import type { Roster } from "../roster.ts";
+import type { Resignation } from "../../core/input.ts";
 import type { RequestGate, RoutingScope } from "./request_gate.ts";
+
+/** What a drain needs of the handle of each election. */
+export interface DrainedHandle {
+  readonly election: string | undefined;
+  readonly job: string | undefined;
+  readonly token: number | null;
+  readonly hasHandOver: boolean;
+  readonly routes: { readonly usedGate: RequestGate | undefined };
+  isRunLive(): boolean;
+  giveAway(resignation: Resignation): Promise<void>;
+  reviewLastResort(): void;
+}
 
 /** What a drain needs of its member. */
 export interface DrainedMember {
   readonly clock: Clock;
   /** Whether no timer of `clock` ever fires, as in a fake member. */
   readonly isClockStopped: boolean;
-  readonly watch: HandleOwner["watch"];
-  readonly roster: Pick<Roster, "size" | "hasEligiblePeer">;
+  /** See `Platform`. */
+  readonly watch: ((handOver: Promise<void>) => Promise<void>) | undefined;
+  readonly roster: { readonly size: number; hasEligiblePeer(): boolean };
   readonly log: Log;
-  handles(): ElectionHandle[];
+  handles(): DrainedHandle[];
   isLeaving(): boolean;
 }
 
 /** The state of one member's drain. */
 export class MemberDrain {
-  readonly release: string = VERSION;
   readonly member: DrainedMember;
   /** The promise that `drain` has returned, if it was called. */
   done: Promise<void> | undefined;
@@ -85,7 +94,7 @@ export class MemberDrain {
   }
 
   /** Notes that the member has taken or handed over a lead. */
-  noteMove(handle: ElectionHandle): void {
+  noteMove(handle: DrainedHandle): void {
     if (mayBeRouted(handle)) this.#movedAt = this.member.clock.now();
   }
 
@@ -101,19 +110,6 @@ export class MemberDrain {
   }
 }
 
-function mayBeRouted({ job }: ElectionHandle): boolean {
+function mayBeRouted({ job }: DrainedHandle): boolean {
   return job === undefined;
-}
-
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
-const MEMBER_DRAIN = Symbol.for("@polis/democracy/member-drain");
-
-/** Lets {@linkcode drainOf} find the drain of a public `democracy`. */
-export function hostDrain(democracy: object, value: MemberDrain): void {
-  Object.defineProperty(democracy, MEMBER_DRAIN, { value });
-}
-
-/** Returns the drain of a `Democracy`, or undefined for anything else. */
-export function drainOf(democracy: unknown): MemberDrain | undefined {
-  return ofThisRelease(Object(democracy)[MEMBER_DRAIN], "Democracy");
 }

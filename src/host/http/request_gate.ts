@@ -11,8 +11,6 @@
  * @module
  */
 
-import { ofThisRelease } from "../../base/release.ts";
-import { VERSION } from "../../base/version.ts";
 import { builtin } from "../../base/builtin.ts";
 import type { HandOverTimes } from "../../base/hand_over_times.ts";
 import { unlessAborted } from "../../base/waits.ts";
@@ -176,17 +174,4 @@ export class RequestGate {
   end(reason: ResignReason, spared?: number): void {
     this.#tasks.end(reason, spared);
   }
-}
-
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
-const GATE_OWNER = Symbol.for("@polis/democracy/request-gate");
-
-/** Lets {@linkcode gateOf} find the gate of a public `election`. */
-export function hostRequests(election: object, owner: { gate(): RequestGate }): void {
-  Object.defineProperty(election, GATE_OWNER, { value: { release: VERSION, owner } });
-}
-
-/** Returns the gate of a `Democracy` or a named election, or undefined for anything else. */
-export function gateOf(election: unknown): RequestGate | undefined {
-  return ofThisRelease(Object(election)[GATE_OWNER], "election")?.owner.gate();
 }

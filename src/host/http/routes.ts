@@ -7,9 +7,8 @@
 
 import type { HandOverTimes } from "../../base/hand_over_times.ts";
 import type { Log } from "../../base/log/events.ts";
-import type { ResignReason } from "../../core/effect.ts";
+import type { LeaderInfo, ResignReason } from "../../core/effect.ts";
 import type { FenceHolder, Identity } from "../work/holder.ts";
-import type { Roster } from "../roster.ts";
 import type { LeaseChecks } from "../work/lead_tasks.ts";
 import { type GatedShard, RequestGate } from "./request_gate.ts";
 import { MAY_OVERLAP, type Unfinished } from "../work/running_work.ts";
@@ -39,7 +38,10 @@ export interface RoutedHandle {
 /** What the routes need of their member. */
 export interface RoutedMember extends LeaseChecks {
   readonly identity: Identity;
-  readonly roster: Roster;
+  readonly roster: {
+    leadingPeer(election: string | undefined): LeaderInfo | null;
+    isEligible(id: string): boolean;
+  };
   readonly over: AbortSignal;
   readonly log: Log;
 }

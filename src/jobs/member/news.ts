@@ -7,7 +7,7 @@
 
 import { warnOnceTo } from "../../base/log/warning_limiter.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
-import type { JobHost } from "../../host/job_host.ts";
+import type { JobHost } from "../job_host.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { type CommandNews, CommandWatch, type WatchedJob } from "./command_watch.ts";
 import { isText, isWhole, listOf, optional, shaped } from "../records/format.ts";

@@ -6,7 +6,7 @@
  * @module
  */
 
-import type { JobHost } from "../../host/job_host.ts";
+import type { JobHost } from "../job_host.ts";
 import { isTime } from "../records/format.ts";
 
 /** In ms: the least time between two questions to one peer, and for how long its answer holds. */

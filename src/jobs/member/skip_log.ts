@@ -6,7 +6,7 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { describe } from "../../base/errors.ts";
-import type { JobHost } from "../../host/job_host.ts";
+import type { JobHost } from "../job_host.ts";
 
 /**
  * The line names only this many jobs. It names those that were added last, because in a series of migrations those are

@@ -20,7 +20,7 @@ import {
   type StoreUser,
 } from "../../contracts/store_calls.ts";
 import { sleep } from "../../base/waits.ts";
-import type { JobHost } from "../../host/job_host.ts";
+import type { JobHost } from "../job_host.ts";
 import { type StoreTraits, traitsOf } from "../../contracts/store_traits.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { type HealthListener, StoreHealth, WaitingJobs } from "./health.ts";

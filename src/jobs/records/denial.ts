@@ -7,7 +7,7 @@
 import type { Democracy } from "../../api/democracy.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { describe, JobError } from "../../base/errors.ts";
-import { jobHostOf } from "../../host/job_host.ts";
+import { jobHostOf } from "../job_host.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { declaredBy } from "../status.ts";
 

@@ -9,7 +9,7 @@ import { describe } from "../../base/errors.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 import type { Action } from "../../base/shared_backoff.ts";
 import { describeFailure } from "../../contracts/store_calls.ts";
-import type { JobHost } from "../../host/job_host.ts";
+import type { JobHost } from "../job_host.ts";
 
 /** The store counts as away once calls have been failing for this many of the member's `timeout`s. */
 const STORE_AWAY = 2;

@@ -10,7 +10,7 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import type { Priority } from "../../contracts/store_calls.ts";
-import type { JobHost } from "../../host/job_host.ts";
+import type { JobHost } from "../job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { keepingCancel, withCancel } from "./cancel.ts";
 import type { Caller, StoreClient } from "./client.ts";

@@ -5,7 +5,7 @@
 
 import { sleep } from "../../../src/base/waits.ts";
 import { nextRandom } from "../../../src/core/util/random.ts";
-import { jobHostOf } from "../../../src/host/job_host.ts";
+import { jobHostOf } from "../../../src/jobs/job_host.ts";
 import { jobAdmin, schedule } from "../../../src/jobs/mod.ts";
 import { fleet } from "../../protocol/witness/fleet.ts";
 import { outsider, refusal, SECOND, through, watched } from "../scene.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { withKind } from "../../../src/contracts/failure_kind.ts";
-import { jobHostOf } from "../../../src/host/job_host.ts";
+import { jobHostOf } from "../../../src/jobs/job_host.ts";
 import { WitnessRelay } from "../../../src/relay/relay.ts";
 import { VirtualClock } from "../../../src/testing/virtual_clock.ts";
 import { moving } from "./old_pods.ts";

@@ -7,7 +7,7 @@
 import type { Democracy } from "../../../../src/api/democracy.ts";
 import type { Logger } from "../../../../src/base/logger.ts";
 import type { Fencing } from "../../../../src/contracts/fencing.ts";
-import { jobHostOf } from "../../../../src/host/job_host.ts";
+import { jobHostOf } from "../../../../src/jobs/job_host.ts";
 import type { Witness } from "../../../../src/contracts/witness.ts";
 import { JobError, runOnce, schedule } from "../../../../src/jobs/mod.ts";
 import type { History } from "./history.ts";

@@ -1,5 +1,5 @@
 /**
- * The interface through which `@polis/democracy/jobs` uses a member.
+ * What the jobs take from their member. The fake member of `./testing` replaces parts of it.
  *
  * Some of it concerns a _former lock_: the Kubernetes lock of the election library that the application used before
  * this one. During that migration the old pods may still run the jobs, so members run none until they hold the lock.
@@ -9,25 +9,22 @@
 
 import type { ReportWorkError } from "../base/work_errors.ts";
 import type { Clock } from "../base/clock.ts";
-import { ofThisRelease, type Stamped } from "../base/release.ts";
-import { VERSION } from "../base/version.ts";
 import { traitsOf } from "../contracts/store_traits.ts";
-import type { Options } from "../options/options.ts";
 import type { Settings } from "../ipc/settings.ts";
-import { decodeValue, encodeValue } from "../wire/value.ts";
-import type { Runs } from "./election_handle.ts";
-import type { EventSink, RemovalListener } from "./events/events.ts";
-import type { LocalMember } from "./local_member.ts";
-import type { NamedHandle } from "./named_handles.ts";
+import type { Runs } from "../host/election_handle.ts";
+import type { EventSink } from "../host/events/events.ts";
+import type { LocalMember } from "../host/local_member.ts";
+import type { NamedHandle } from "../host/named_handles.ts";
 import type { StoreUser } from "../contracts/store_calls.ts";
-import { type Platform, platformOf } from "./platform.ts";
-import type { Roster } from "./roster.ts";
+import { memberOf } from "../host/door.ts";
+import type { Platform } from "../host/platform.ts";
+import type { Roster } from "../host/roster.ts";
 import type { Witness } from "../contracts/witness.ts";
 import type { Log } from "../base/log/events.ts";
 import type { PeersRecord } from "../core/witness/status.ts";
 
 /** What jobs need of their member. */
-export interface JobHost extends Stamped {
+export interface JobHost {
   readonly settings: Pick<Settings, "id" | "cluster" | "interval" | "timeout" | "drift" | "stallTimeout">;
   /** The ms between winning an election and beginning work. */
   readonly settle: number;
@@ -62,9 +59,7 @@ export interface JobHost extends Stamped {
   readonly isUnnamed: boolean;
   /** Aborts with a reason once a close has stopped waiting for the work, or the loop has died. See `life.ts`. */
   readonly over: AbortSignal;
-  /**
-   * The `MemberJobs` that all jobs of this member share. It has no type here, as this entry point never loads the jobs.
-   */
+  /** The `MemberJobs` that all jobs of this member share. It has no type here, because that class imports this file. */
   jobs?: unknown;
   /** Called when a test advances the clock of a fake member. */
   onAdvance?: () => void;
@@ -112,16 +107,7 @@ export interface JobHost extends Stamped {
   readonly onWait?: (election: string) => void;
   readonly log: Log;
   readonly onWorkError: ReportWorkError;
-  /** For `onRemoval`. */
-  readonly removalListeners: Set<RemovalListener>;
-  /** For the web page. See `LocalMember.hasOwnWork`. */
-  hasOwnWork(): boolean;
-  /** For the web page. See `NamedHandles.vacant`. */
-  vacantElections(): string[];
 }
-
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
-const JOB_HOST = Symbol.for("@polis/democracy/job-host");
 
 const unchanged = (ms: number): number => ms;
 const USUAL_WAITS = { failureDelay: unchanged, pollDelay: unchanged };
@@ -129,26 +115,29 @@ const USUAL_WAITS = { failureDelay: unchanged, pollDelay: unchanged };
 /** The channel on which jobs publish. Members without jobs do not subscribe to it. */
 const JOB_CHANNEL = "@polis/democracy/jobs";
 
-/** Attaches a `JobHost` for `member` to the public `democracy` object, where {@linkcode jobHostOf} finds it. */
-export function hostJobs(
-  democracy: object,
-  member: LocalMember,
-  options: Pick<Options, "witness" | "fencing" | "cluster">,
-): void {
-  const { witness, fencing, cluster } = options;
-  const { settings, over, loop, named, roster } = member;
+/** Returns the host of a `Democracy`'s jobs, or undefined for anything else. Throws if it is of another release. */
+export function jobHostOf(democracy: unknown): JobHost | undefined {
+  const member = memberOf(democracy);
+  return member && (member.jobHost ??= hostFor(member)) as JobHost;
+}
+
+/** Like {@linkcode jobHostOf}, but creates no host. A member without one has no jobs. */
+export function usedJobHostOf(democracy: unknown): JobHost | undefined {
+  return memberOf(democracy)?.jobHost as JobHost | undefined;
+}
+
+function hostFor(member: LocalMember): JobHost {
+  const { settings, over, loop, named, roster, witness, platform } = member;
   const waits = member.onItsClock(member.waits);
   const { formerLock } = traitsOf(witness);
   const hasRecordLeases = formerLock === undefined;
-  const platform = platformOf(options);
   const store = witness?.jobs ?? witness;
-  const value: JobHost = {
-    release: VERSION,
+  return {
     settings,
     settle: waits.settle,
     waits: USUAL_WAITS,
     roster,
-    isFake: false,
+    isFake: platform?.isFake === true,
     standIn: platform?.standIn,
     hasRecordLeases,
     clock: loop.clock,
@@ -156,13 +145,13 @@ export function hostJobs(
     user: loop.user,
     over,
     onWork: platform?.onWork,
-    isUnnamed: cluster === undefined && platform === undefined,
+    isUnnamed: member.identity.isUnnamed,
     inChargeSince: () => formerLock === undefined ? 0 : formerLock.heldSince(),
     gapStart: () => formerLock?.gapStart(),
     isLockedOut: () => formerLock !== undefined && member.isLockedOut(),
     isLeaving: () => !member.life.isOpen,
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
-    mayBypass: () => hasRecordLeases && fencing === undefined && member.mayLead() && member.peersRecord() === undefined,
+    mayBypass: () => hasRecordLeases && !member.isFenced && member.mayLead() && member.peersRecord() === undefined,
     peersRecord: () => member.peersRecord(),
     isBesideListed: () => member.isBesideListed(),
     whyNobody: () => member.quorum().why,
@@ -170,24 +159,9 @@ export function hostJobs(
       member.checkMayEnter([election]);
       return named.enter(election, { byWeight: false, rebalances: true, ...waits, runs }, target);
     },
-    publish(value): void {
-      if (over.aborted || roster.size === 1) return;
-      loop.post({ type: "send", name: JOB_CHANNEL, channel: true, body: encodeValue(value) });
-    },
-    subscribe(listener): void {
-      member.channels.set(JOB_CHANNEL, (body, from) => listener(decodeValue(body)?.value, from));
-      if (!over.aborted) loop.post({ type: "subscribe", channel: JOB_CHANNEL });
-    },
+    publish: (value) => member.publishOwn(JOB_CHANNEL, value),
+    subscribe: (listener) => member.subscribeOwn(JOB_CHANNEL, listener),
     log: member.log,
     onWorkError: member.onWorkError,
-    removalListeners: member.removalListeners,
-    hasOwnWork: () => member.hasOwnWork(),
-    vacantElections: () => named.vacant(),
   };
-  Object.defineProperty(democracy, JOB_HOST, { value });
-}
-
-/** Returns the host behind a `Democracy`, or undefined for anything else. Throws if it is of another release. */
-export function jobHostOf(democracy: unknown): JobHost | undefined {
-  return ofThisRelease(Object(democracy)[JOB_HOST], "Democracy");
 }
