@@ -16,14 +16,6 @@ function withoutPrivateMarks(declarations: string): string {
 }
 
 /**
- * dnt also declares the internal exports of each module, and some of them name Node's types. The public API names none,
- * so a project without `@types/node` must still compile.
- */
-function withOptionalNodeTypes(declarations: string): string {
-  return declarations.replaceAll(/^(?![ \t]*\/?\*).*(?:"node:|\bNodeJS\.)/gm, "// @ts-ignore\n$&");
-}
-
-/**
  * Copies the declarations of these entries, and all that they import, into the package. They count as CommonJS, and each
  * entry gets an ES module that re-exports them. With two copies, a class of one form would not fit the other's type.
  */
@@ -32,7 +24,7 @@ export async function copyDeclarations(from: string, { exports }: Config, to: st
   const copy = async (path: string): Promise<void> => {
     if (seen.has(path)) return;
     seen.add(path);
-    const text = withOptionalNodeTypes(withoutPrivateMarks(await Deno.readTextFile(`${from}/${path}`)));
+    const text = withoutPrivateMarks(await Deno.readTextFile(`${from}/${path}`));
     const target = `${to}/${TYPES}/${path}`;
     await Deno.mkdir(dirname(target), { recursive: true });
     // The worker entry exports nothing but must still be a module.

@@ -53,6 +53,9 @@ export const withDnt: Transform = async (config, folder) => {
   const packages = await installInlined(config, folder, checked);
   await dnt.build(dntOptions(config, folder));
   const code = `${folder}/esm`;
+  // By a computed name, so that a build without dnt does not download the TypeScript compiler.
+  const { keepPublicDeclarations } = await import(import.meta.resolve("./public_declarations.ts"));
+  keepPublicDeclarations(Object.values(config.exports).map((path) => posix.join(code, path.replace(/\.ts$/, ".d.ts"))));
   // esbuild drops an unused module only if the nearest package.json says that it has no side effects.
   await Deno.writeTextFile(`${code}/package.json`, JSON.stringify({ type, sideEffects }));
   return { code, extension: ".js", sources: `${folder}/src`, declarations: code, packages };

@@ -2,7 +2,6 @@
 // it cannot handle.
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { outdatedFiles } from "../../scripts/build_manifest.ts";
-import { temporaryFolder } from "../repository_copy.ts";
 import { ROOT } from "../../scripts/base/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";
 import { copyDeclarations } from "../../scripts/npm/declarations.ts";
@@ -65,15 +64,6 @@ Deno.test("build:npm: the declarations lose the #private that dnt emits, in ever
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
-});
-
-Deno.test("build:npm: the internal declarations that dnt emits do not require @types/node", async () => {
-  using folder = temporaryFolder();
-  const comment = '/**\n * import process from "node:process";\n */\n';
-  const lines = ['import type { Socket } from "node:net";\n', "export type Signal = NodeJS.Signals;\n"];
-  await Deno.writeTextFile(`${folder.cwd}/mod.d.ts`, [comment, ...lines].join(""));
-  await copyDeclarations(folder.cwd, { ...CONFIG, exports: { ".": "./mod.ts" } }, folder.cwd);
-  assertEquals(await Deno.readTextFile(`${folder.cwd}/${TYPES}/mod.d.ts`), [comment, ...lines].join("// @ts-ignore\n"));
 });
 
 Deno.test("build:manifest: package.json and the command's version follow deno.json", async () => {

@@ -178,6 +178,10 @@ describe("package", () => {
     assert.doesNotMatch(licenses, /\[object Object\]|undefined/);
   });
 
+  it("declares nothing of the member behind the public classes", async () => {
+    assert.deepEqual(await files(/(local_member|loop_client|request_gate|wire)\.d\.ts$/), []);
+  });
+
   it("ships the source maps that its modules name, but none for testing or CommonJS, except the loop's", async () => {
     const maps = await files(/\.map$/);
     const named = [];
