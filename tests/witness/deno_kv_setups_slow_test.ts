@@ -154,6 +154,8 @@ await serverTest([], "docs/deno-kv.md: the programs lead", async () => {
       .replace(/denoKv\([\w.]+/u, "$&, { proofs: false }");
     const { stdout } = await run(IN_DENO, program, { DENO_KV_URL: store.url.slice("denokv:".length) });
     assertMatch(stdout, /Leading under token \d+/u);
+    const unset = `delete process.env.DENO_KV_URL; try { ${program} } catch ({ message }) { console.log(message); }`;
+    assertMatch((await run(IN_DENO, unset)).stdout, /DENO_KV_URL (?:is )?not set/u);
   }
 });
 
