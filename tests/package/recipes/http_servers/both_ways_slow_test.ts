@@ -52,14 +52,14 @@ const SERVERS = {
   "Fastify": { snippet: "Fastify", changes: FASTIFY },
   "Fastify that lists its proxies, in HTTP/2": {
     snippet: "Fastify",
-    changes: [...FASTIFY, ["Fastify({", `$& trustProxy: ${PROXIES}, http2: true, https: ${TLS},`]],
+    changes: [...FASTIFY, ["Fastify()", `Fastify({ trustProxy: ${PROXIES}, http2: true, https: ${TLS} })`]],
     trustsProxies: true,
     http2: "https",
     except: "file name.*text|file with a length",
   },
   "Fastify that lists its proxies": {
     snippet: "Fastify",
-    changes: [...FASTIFY, ["Fastify({", `$& trustProxy: ${PROXIES},`]],
+    changes: [...FASTIFY, ["Fastify()", `Fastify({ trustProxy: ${PROXIES} })`]],
     trustsProxies: true,
   },
   "Koa": {

@@ -1,8 +1,8 @@
 /** The snippets that need no build, through a follower and through a hand-over. */
 
 import { assertEquals } from "@std/assert";
-import { PACKAGES, SNIPPETS, startSnippet, WITH_MIDDLEWARE } from "./middleware.ts";
-import { assertDrains, assertForwards, assertUsual } from "./scenes.ts";
+import { PACKAGES, SNIPPETS, startSnippet, WITH_MIDDLEWARE, writeSnippet } from "./middleware.ts";
+import { assertDrains, assertExits, assertForwards, assertUsual } from "./scenes.ts";
 import { ORIGIN, Service } from "./service.ts";
 
 Deno.test("the snippets of docs/http-servers.md forward and drain", async (t) => {
@@ -18,4 +18,15 @@ Deno.test("the snippets of docs/http-servers.md forward and drain", async (t) =>
       assertEquals([status, origin], [503, ORIGIN], "a browser should be able to read the 503");
     });
   }
+
+  await t.step("Fastify exits although a request hangs", async () => {
+    writeSnippet(service, "Fastify");
+    const { leader, follower } = await service.startPair(["node", "server.mjs"], { TIME_LIMIT: "4000" });
+    const hanging = service.order(follower, "slow");
+    await service.logged("slow", leader);
+    service.open("close");
+    Deno.kill(follower.pid, "SIGTERM");
+    await assertExits(service, follower);
+    assertEquals((await hanging).status, "ECONNRESET");
+  });
 });
