@@ -19,7 +19,7 @@ export const PLACES = {
     "tests/protocol/changes",
     "tests/protocol/combined",
     "tests/protocol/events/table_slow_test.ts",
-    "tests/jobs/admin_slow_test.ts",
+    "tests/jobs/admin/admin_slow_test.ts",
     "tests/jobs/chaos_slow_test.ts",
     "tests/jobs/ledger",
     "tests/jobs/obstacles_slow_test.ts",

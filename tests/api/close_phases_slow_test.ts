@@ -4,7 +4,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, NamedElection, Spread } from "../../mod.ts";
 import { ROOT } from "../../scripts/base/process.ts";
 import { jobHostOf } from "../../src/jobs/job_host.ts";
-import { Admin } from "../../src/jobs/admin.ts";
+import { Admin } from "../../src/jobs/admin/admin.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { attach } from "../../src/view/mod.ts";
 import { busyMember, PHASES } from "./closing_member.ts";
@@ -198,8 +198,8 @@ const SOURCES = {
   member: ["api/democracy.ts", "host/events/events.ts"],
   election: ["api/named_election.ts", "host/events/events.ts"],
   spread: ["api/spread.ts"],
-  job: ["jobs/run_once.ts", "jobs/schedule.ts", "jobs/admin.ts"],
-  admin: ["jobs/controls.ts"],
+  job: ["jobs/run_once.ts", "jobs/schedule.ts", "jobs/admin/admin.ts"],
+  admin: ["jobs/admin/controls.ts"],
 };
 
 async function cellOf(probe, phase, prepare?) {

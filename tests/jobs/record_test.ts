@@ -2,7 +2,7 @@ import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThr
 import { readdirSync } from "node:fs";
 import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
-import { readJobs } from "../../src/jobs/listing.ts";
+import { readJobs } from "../../src/jobs/admin/listing.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { lastFiring, withFiring } from "../../src/jobs/records/firing.ts";
 import { formatNames, parseNames } from "../../src/jobs/records/names.ts";

@@ -1,8 +1,8 @@
 /** What a listing of the jobs costs the API server. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { Admin } from "../../src/jobs/admin.ts";
-import { listJobs, readJobs } from "../../src/jobs/listing.ts";
+import { Admin } from "../../src/jobs/admin/admin.ts";
+import { listJobs, readJobs } from "../../src/jobs/admin/listing.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { ApiError } from "../../src/kubernetes/api_error.ts";

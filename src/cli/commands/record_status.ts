@@ -8,7 +8,7 @@ import { JobError } from "../../base/errors.ts";
 import { readVotersText } from "../../contracts/store_calls.ts";
 import type { RecordedSet, WitnessRecord } from "../../core/message/record.ts";
 import type { Witness } from "../../contracts/witness.ts";
-import { readJobs } from "../../jobs/listing.ts";
+import { readJobs } from "../../jobs/admin/listing.ts";
 import type { JobStatus } from "../../jobs/status.ts";
 import { sidecarJobOf } from "../../sidecar/jobs.ts";
 import { parseRecord } from "../../wire/record_text.ts";

@@ -5,7 +5,7 @@
  */
 
 import { sleep } from "../../../support/harness/waiting.ts";
-import { readJobs } from "../../../../src/jobs/listing.ts";
+import { readJobs } from "../../../../src/jobs/admin/listing.ts";
 import type { Entry, Log } from "./log.ts";
 
 export const JOBS_CLUSTER = "billing";

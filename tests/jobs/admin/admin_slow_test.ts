@@ -1,14 +1,14 @@
 /** Commands and the history, through a member and through the store alone. */
 
 import { assert, assertEquals, assertLess, assertRejects, assertThrows } from "@std/assert";
-import { jobHostOf } from "../../src/jobs/job_host.ts";
-import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { StoreClient } from "../../src/jobs/records/client.ts";
-import { addName } from "../../src/jobs/records/names.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { mapStore } from "../support/harness/map_store.ts";
-import { quiet } from "../support/harness/members.ts";
-import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "./scene.ts";
+import { jobHostOf } from "../../../src/jobs/job_host.ts";
+import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../../src/jobs/mod.ts";
+import { StoreClient } from "../../../src/jobs/records/client.ts";
+import { addName } from "../../../src/jobs/records/names.ts";
+import { FakeDemocracy } from "../../../src/testing/mod.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
+import { quiet } from "../../support/harness/members.ts";
+import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "../scene.ts";
 
 const EPOCH = Date.UTC(2100, 0);
 const NEVER_SOON = "0 12 * * *";

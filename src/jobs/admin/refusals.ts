@@ -4,8 +4,8 @@
  * @module
  */
 
-import { describe, JobError } from "../base/errors.ts";
-import type { Control } from "./records/commands.ts";
+import { describe, JobError } from "../../base/errors.ts";
+import type { Control } from "../records/commands.ts";
 import {
   asCancelled,
   endedIn,
@@ -17,10 +17,10 @@ import {
   retriableIn,
   unfinishedIn,
   waitingIn,
-} from "./records/firing.ts";
-import { timeText } from "./records/time_text.ts";
-import { isTime } from "./records/format.ts";
-import { isRunning, isSameRun, type JobRecord, type RunInfo } from "./records/record.ts";
+} from "../records/firing.ts";
+import { timeText } from "../records/time_text.ts";
+import { isTime } from "../records/format.ts";
+import { isRunning, isSameRun, type JobRecord, type RunInfo } from "../records/record.ts";
 
 /** The failure of a method of `JobAdmin`. The command line turns its reason into an exit code. */
 export class AdminError extends JobError {

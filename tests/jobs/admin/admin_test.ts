@@ -1,13 +1,13 @@
 /** What an operator's commands write, and when they are refused. The test sets the job's record, and no member runs. */
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { jobAdmin } from "../../src/jobs/admin.ts";
-import { StoreClient } from "../../src/jobs/records/client.ts";
-import { CommandStore } from "../../src/jobs/records/commands.ts";
-import { addName } from "../../src/jobs/records/names.ts";
-import { formatJob, parseJob } from "../../src/jobs/records/record.ts";
-import { AdminError } from "../../src/jobs/refusals.ts";
-import { mapStore } from "../support/harness/map_store.ts";
+import { jobAdmin } from "../../../src/jobs/admin/admin.ts";
+import { StoreClient } from "../../../src/jobs/records/client.ts";
+import { CommandStore } from "../../../src/jobs/records/commands.ts";
+import { addName } from "../../../src/jobs/records/names.ts";
+import { formatJob, parseJob } from "../../../src/jobs/records/record.ts";
+import { AdminError } from "../../../src/jobs/admin/refusals.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 
 const KEY = "shop/jobs/report";
 const CALLER = { signal: new AbortController().signal };

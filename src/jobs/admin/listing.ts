@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Witness } from "../contracts/witness.ts";
-import { type Caller, StoreClient } from "./records/client.ts";
+import type { Witness } from "../../contracts/witness.ts";
+import { type Caller, StoreClient } from "../records/client.ts";
 import {
   CommandStore,
   type Control,
@@ -13,17 +13,17 @@ import {
   pendingRetries,
   pendingTrigger,
   runIdOf,
-} from "./records/commands.ts";
-import type { Timetable } from "./rules/calendar.ts";
-import { Firings } from "./rules/firings.ts";
-import { readNames } from "./records/names.ts";
-import { lastRunOf, offeredIn, roomForRetries, runOf, waitingIn } from "./records/firing.ts";
-import { isFinished, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
-import { excusedUntil, latestEnding } from "./rules/latest_ending.ts";
-import { pastPauses } from "./rules/pauses.ts";
-import { Starts } from "./rules/starts.ts";
-import { countUndone } from "./rules/undone.ts";
-import type { JobStatus } from "./status.ts";
+} from "../records/commands.ts";
+import type { Timetable } from "../rules/calendar.ts";
+import { Firings } from "../rules/firings.ts";
+import { readNames } from "../records/names.ts";
+import { lastRunOf, offeredIn, roomForRetries, runOf, waitingIn } from "../records/firing.ts";
+import { isFinished, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "../records/record.ts";
+import { excusedUntil, latestEnding } from "../rules/latest_ending.ts";
+import { pastPauses } from "../rules/pauses.ts";
+import { Starts } from "../rules/starts.ts";
+import { countUndone } from "../rules/undone.ts";
+import type { JobStatus } from "../status.ts";
 
 /** How many records are read concurrently. */
 const LISTING_READS = 8;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { JobError } from "../base/errors.ts";
-import { describeFailure } from "../contracts/store_calls.ts";
-import type { Caller, SwapOutcome } from "./records/client.ts";
+import { JobError } from "../../base/errors.ts";
+import { describeFailure } from "../../contracts/store_calls.ts";
+import type { Caller, SwapOutcome } from "../records/client.ts";
 import { AdminError } from "./refusals.ts";
 
 /**

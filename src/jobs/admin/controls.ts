@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Witness } from "../contracts/witness.ts";
-import type { RunInfo } from "./records/record.ts";
-import type { GivenUpFiring, JobStatus } from "./status.ts";
+import type { Witness } from "../../contracts/witness.ts";
+import type { RunInfo } from "../records/record.ts";
+import type { GivenUpFiring, JobStatus } from "../status.ts";
 
 /** Names the jobs of a cluster without joining it. */
 export interface JobAdminOptions {

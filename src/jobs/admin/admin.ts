@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { Democracy } from "../api/democracy.ts";
-import { SYSTEM_CLOCK } from "../base/clock.ts";
-import { closestTo } from "../base/closest.ts";
-import { describe } from "../base/errors.ts";
-import { BOUNDS } from "../base/limits.ts";
-import { isPrintable } from "../base/printable.ts";
-import { textBytes } from "../core/message/size.ts";
-import { type JobHost, jobHostOf } from "./job_host.ts";
-import type { Witness } from "../contracts/witness.ts";
+import type { Democracy } from "../../api/democracy.ts";
+import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { closestTo } from "../../base/closest.ts";
+import { describe } from "../../base/errors.ts";
+import { BOUNDS } from "../../base/limits.ts";
+import { isPrintable } from "../../base/printable.ts";
+import { textBytes } from "../../core/message/size.ts";
+import { type JobHost, jobHostOf } from "../job_host.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import {
   CommandStore,
   type Control,
@@ -20,9 +20,9 @@ import {
   retriesToKeep,
   runIdOf,
   versionOf,
-} from "./records/commands.ts";
+} from "../records/commands.ts";
 import type { JobAdmin, JobAdminOptions } from "./controls.ts";
-import { asCancelled, type Firing, lastRunOf, type Retriable, roomForRetries, runOf } from "./records/firing.ts";
+import { asCancelled, type Firing, lastRunOf, type Retriable, roomForRetries, runOf } from "../records/firing.ts";
 import {
   AdminError,
   checkRetryIsKept,
@@ -33,16 +33,16 @@ import {
   startsToDismiss,
   timeIn,
 } from "./refusals.ts";
-import { Checks } from "../base/checks.ts";
-import { withCancel } from "./records/cancel.ts";
-import { type Caller, StoreClient } from "./records/client.ts";
-import { clearHistory, readHistory } from "./records/history.ts";
+import { Checks } from "../../base/checks.ts";
+import { withCancel } from "../records/cancel.ts";
+import { type Caller, StoreClient } from "../records/client.ts";
+import { clearHistory, readHistory } from "../records/history.ts";
 import { type JobListing, listJobs, readRecord, statusFrom } from "./listing.ts";
 import { operate, OPERATOR } from "./operation.ts";
-import { type Caveat, retryCaveat, triggerCaveat } from "./rules/caveats.ts";
-import { addName, dropName, readNames } from "./records/names.ts";
-import { MemberJobs } from "./member/member_jobs.ts";
-import { passedBy, withPause } from "./rules/pauses.ts";
+import { type Caveat, retryCaveat, triggerCaveat } from "../rules/caveats.ts";
+import { addName, dropName, readNames } from "../records/names.ts";
+import { MemberJobs } from "../member/member_jobs.ts";
+import { passedBy, withPause } from "../rules/pauses.ts";
 import {
   formatJob,
   isFinished,
@@ -53,8 +53,8 @@ import {
   parseJob,
   type RunInfo,
   unlessRemoved,
-} from "./records/record.ts";
-import { type Declared, declaredBy, type GivenUpFiring } from "./status.ts";
+} from "../records/record.ts";
+import { type Declared, declaredBy, type GivenUpFiring } from "../status.ts";
 
 /**
  * Returns the controls of a cluster's jobs.

@@ -1,12 +1,12 @@
 /** What an operator's command reports: whether it may be stored after a failure, and what delays it. */
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { withTraits } from "../../src/contracts/store_traits.ts";
-import { Admin } from "../../src/jobs/admin.ts";
-import { jobAdmin, JobError } from "../../src/jobs/mod.ts";
-import { formatNames } from "../../src/jobs/records/names.ts";
-import { formatJob } from "../../src/jobs/records/record.ts";
-import { mapStore } from "../support/harness/map_store.ts";
+import { withTraits } from "../../../src/contracts/store_traits.ts";
+import { Admin } from "../../../src/jobs/admin/admin.ts";
+import { jobAdmin, JobError } from "../../../src/jobs/mod.ts";
+import { formatNames } from "../../../src/jobs/records/names.ts";
+import { formatJob } from "../../../src/jobs/records/record.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 
 const RUN = { at: 2000, startedAt: 2001, duration: null, runner: "m", attempt: 1, token: 9, error: null };
 
