@@ -1,7 +1,7 @@
 /** The time limit and the retries of `exec --job`, among real processes. */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { timeOf } from "../../src/cli/exec/job_command.ts";
+import { timeOf } from "../../src/cli/exec/member/job_command.ts";
 import { JobStage } from "./job_stage.ts";
 
 const UNIX = { ignore: Deno.build.os === "windows" };

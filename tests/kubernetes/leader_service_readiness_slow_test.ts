@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { HandOverError } from "../../mod.ts";
 import { DEFAULTS } from "../../src/base/limits.ts";
-import { LeadHold } from "../../src/cli/exec/lead_hold.ts";
+import { LeadHold } from "../../src/cli/exec/member/lead_hold.ts";
 import { CLEANS_UP, linuxTest, Trial } from "../cli/trial.ts";
 import { READY, TERMINATING, UNREADY, VirtualPods } from "./virtual_pods.ts";
 

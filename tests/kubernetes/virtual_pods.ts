@@ -6,7 +6,7 @@
  */
 
 import type { Democracy, Discovery, DiscoveryUpdate } from "../../mod.ts";
-import type { LeadHold } from "../../src/cli/exec/lead_hold.ts";
+import type { LeadHold } from "../../src/cli/exec/member/lead_hold.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes, type KubernetesOptions } from "../../src/kubernetes/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";

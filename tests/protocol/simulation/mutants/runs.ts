@@ -10,57 +10,57 @@ export const RUNS: readonly Mutant[] = [
   {
     bug: "the guard counts a lease from its arrival",
     changes: [{ of: "Guard.#renew", under: "cli", swap: ["at + remaining", "performance.now() + remaining"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "the guard counts a lease from its arrival on the wall clock",
     changes: [{ of: "Guard.#renew", under: "cli", swap: ["wall + remaining", "Date.now() + remaining"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "a command goes on under another token",
     changes: [{ of: "Guard.#renew", under: "cli", without: ["#token", "#kill"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "a command starts without the time to stop it",
     changes: [{ of: "Guard.#start", under: "cli", without: ["#left"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "a command starts without a token",
     changes: [{ of: "Guard.#start", under: "cli", swap: ["token === 0", "false"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "a command is not killed before its lease ends",
     changes: [{ of: "Guard.#watch", under: "cli", swap: ["left <= 0", "false"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "the guard leaves no margin",
     changes: [{ of: "Guard.#watch", under: "cli", swap: ["this.#left() - margin", "this.#left()"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "a command gets no SIGTERM while its lease runs out",
     changes: [{ of: "Guard.#watch", under: "cli", without: ["#terminate"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "a renewal saves a command that has got SIGTERM",
     changes: [{ of: "Guard.#watch", under: "cli", swap: ["performance.now() >= this.#killAt", "false"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "a command goes on after its member's death",
     changes: [{ of: "Guard.#abandon", under: "cli", without: ["#terminate"] }],
-    byTests: "tests/cli/guard_test.ts",
+    byTests: "tests/cli/exec/guard/guard_test.ts",
   },
   {
     bug: "the guard goes by the later of its deadlines",
     changes: [{ of: "leftOf", under: "cli", swap: ["min", "max"] }],
-    byTests: "tests/cli/timing_test.ts",
+    byTests: "tests/cli/exec/shared/timing_test.ts",
   },
   {
     bug: "the election's winner ignores how long it has to wait",

@@ -7,7 +7,7 @@
  * @module
  */
 
-import { observedBy, type ObservedMember, observeLeadOf } from "../../options/lead_observer.ts";
+import { observedBy, type ObservedMember, observeLeadOf } from "../../../options/lead_observer.ts";
 
 /** Stands between one member and its lead observer, and can hold the observer's obstacle back. */
 export class LeadHold {

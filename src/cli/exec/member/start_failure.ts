@@ -6,7 +6,7 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { codeOf } from "../../base/error_code.ts";
+import { codeOf } from "../../../base/error_code.ts";
 import { guardEntry } from "./guard_entry.ts";
 
 /** Shell exit codes for "not found" and "not executable". */

@@ -7,14 +7,14 @@
 
 import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
-import { ON_CHANGING } from "../../base/change_advice.ts";
-import { onAbort } from "../../base/abort.ts";
-import type { ResignReason } from "../../core/effect.ts";
-import { resignReasonOf } from "../../host/work/resign_reason.ts";
-import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
-import { CancelledRun } from "../../jobs/context.ts";
+import { ON_CHANGING } from "../../../base/change_advice.ts";
+import { onAbort } from "../../../base/abort.ts";
+import type { ResignReason } from "../../../core/effect.ts";
+import { resignReasonOf } from "../../../host/work/resign_reason.ts";
+import type { PreparedLeave } from "../../../ipc/prepared_leave.ts";
+import { CancelledRun } from "../../../jobs/context.ts";
 import type { GuardedCommand, Outcome, Renewal } from "./guarded_command.ts";
-import { type Lease, leftOf, type Timing } from "./timing.ts";
+import { type Lease, leftOf, type Timing } from "../shared/timing.ts";
 
 /**
  * The reasons to resign for which the member keeps its lease until the work has ended, so that the command can have its

@@ -11,7 +11,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { clearInterval, setInterval } from "node:timers";
-import { trySignal } from "./signals.ts";
+import { trySignal } from "../shared/signals.ts";
 
 /** How often a shell that has not exited gets SIGCONT, in ms. */
 const WAKE_PERIOD = 50;

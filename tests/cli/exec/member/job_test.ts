@@ -3,15 +3,15 @@
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
-import { executeJob, planOf } from "../../src/cli/exec/job.ts";
-import { JobCommand } from "../../src/cli/exec/job_command.ts";
-import { commandFailure, guardExit, guardFailure } from "../../src/cli/exec/start_failure.ts";
-import { StoppedRun } from "../../src/jobs/context.ts";
-import { FakeDemocracy } from "../../src/testing/fake_democracy.ts";
-import { mapStore } from "../support/harness/map_store.ts";
-import { quiet } from "../support/harness/members.ts";
-import { LACKS } from "../support/harness/system.ts";
-import { skipIf } from "../tools.ts";
+import { executeJob, planOf } from "../../../../src/cli/exec/member/job.ts";
+import { JobCommand } from "../../../../src/cli/exec/member/job_command.ts";
+import { commandFailure, guardExit, guardFailure } from "../../../../src/cli/exec/member/start_failure.ts";
+import { StoppedRun } from "../../../../src/jobs/context.ts";
+import { FakeDemocracy } from "../../../../src/testing/fake_democracy.ts";
+import { mapStore } from "../../../support/harness/map_store.ts";
+import { quiet } from "../../../support/harness/members.ts";
+import { LACKS } from "../../../support/harness/system.ts";
+import { skipIf } from "../../../tools.ts";
 
 const ENDLESS = 600_000;
 const CONTEXT = { token: 1, attempt: 2, signal: new AbortController().signal, remaining: () => 2 * ENDLESS };

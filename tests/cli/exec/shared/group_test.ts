@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { assertEquals } from "@std/assert";
-import { sleep } from "../support/harness/waiting.ts";
-import { Group, isBusyByPs } from "../../src/cli/exec/group.ts";
-import { parseStat } from "../../src/cli/exec/proc.ts";
-import { LACKS } from "../support/harness/system.ts";
-import { skipIf } from "../tools.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { Group, isBusyByPs } from "../../../../src/cli/exec/shared/group.ts";
+import { parseStat } from "../../../../src/cli/exec/shared/proc.ts";
+import { LACKS } from "../../../support/harness/system.ts";
+import { skipIf } from "../../../tools.ts";
 
 Deno.test(
   skipIf(LACKS.processGroups, "a group is busy while a child runs, but not with only its leader and a zombie"),

@@ -6,15 +6,15 @@
  */
 
 import process from "node:process";
-import { sleep } from "../../base/waits.ts";
-import { type JobContext, StoppedRun } from "../../jobs/context.ts";
-import { commandLineOf } from "../passwords.ts";
+import { sleep } from "../../../base/waits.ts";
+import { type JobContext, StoppedRun } from "../../../jobs/context.ts";
+import { commandLineOf } from "../../passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
-import { exitCodeOf } from "./signals.ts";
+import { exitCodeOf } from "../shared/signals.ts";
 import { whyUnstarted } from "./start_failure.ts";
 import { hasLeaseRunLow, isCutShort, LEASE_RAN_LOW, renewalsOf, supervise } from "./supervise.ts";
-import { sweepTimeOf } from "./timing.ts";
+import { sweepTimeOf } from "../shared/timing.ts";
 
 /**
  * The share of `patience` between SIGTERM and SIGKILL once a run has reached its time limit. After the whole `patience`

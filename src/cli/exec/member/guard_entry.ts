@@ -4,14 +4,11 @@
  * @module
  */
 
-/**
- * Returns the URL of the guard's entry module, next to this file. The extension differs between the source and a
- * published copy.
- */
+/** Returns the URL of the guard's entry module. The extension differs between the source and a published copy. */
 export function guardEntry(): string {
   const extension = import.meta.url.slice(import.meta.url.lastIndexOf("."));
-  return new URL(`./guard${extension}`, import.meta.url).href;
+  return new URL(`../guard/guard${extension}`, import.meta.url).href;
 }
 
 /** Never called. It adds the guard to the module graph, because the guard is otherwise referenced only by URL. */
-export const guardModule = (): Promise<unknown> => import("./guard.ts");
+export const guardModule = (): Promise<unknown> => import("../guard/guard.ts");

@@ -7,7 +7,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { setImmediate as turn } from "node:timers/promises";
-import { codeOf } from "../../base/error_code.ts";
+import { codeOf } from "../../../base/error_code.ts";
 
 /** `PF_EXITING` among the flags in `/proc/PID/stat`. */
 const EXITING = 0x4;

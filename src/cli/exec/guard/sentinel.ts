@@ -11,8 +11,8 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
-import type { ProcessId } from "./proc.ts";
-import { ENDING_SIGNALS, type EndingSignal, exitCodeOf } from "./signals.ts";
+import type { ProcessId } from "../shared/proc.ts";
+import { ENDING_SIGNALS, type EndingSignal, exitCodeOf } from "../shared/signals.ts";
 
 /**
  * The sentinel's script. It waits for a line of input, which dismisses it. At a request to stop it exits with that

@@ -4,23 +4,23 @@
  * @module
  */
 
-import type { Democracy } from "../../api/democracy.ts";
-import { describe, JobError } from "../../base/errors.ts";
-import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
-import type { Witness } from "../../contracts/witness.ts";
-import type { JobContext } from "../../jobs/context.ts";
-import { lastingDenial } from "../../jobs/records/denial.ts";
-import { Firings } from "../../jobs/rules/firings.ts";
-import { readJitter, readRetryOptions } from "../../jobs/options.ts";
-import { runOnce } from "../../jobs/run_once.ts";
-import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
-import { jobsOf } from "../../jobs/status.ts";
-import { instantOf } from "../job_lines.ts";
-import { JOIN } from "../../base/checks.ts";
-import type { ExecValues } from "../settings/settings.ts";
+import type { Democracy } from "../../../api/democracy.ts";
+import { describe, JobError } from "../../../base/errors.ts";
+import { BOUNDS, DEFAULTS } from "../../../base/limits.ts";
+import type { Witness } from "../../../contracts/witness.ts";
+import type { JobContext } from "../../../jobs/context.ts";
+import { lastingDenial } from "../../../jobs/records/denial.ts";
+import { Firings } from "../../../jobs/rules/firings.ts";
+import { readJitter, readRetryOptions } from "../../../jobs/options.ts";
+import { runOnce } from "../../../jobs/run_once.ts";
+import { schedule, type ScheduleOptions } from "../../../jobs/schedule.ts";
+import { jobsOf } from "../../../jobs/status.ts";
+import { instantOf } from "../../job_lines.ts";
+import { JOIN } from "../../../base/checks.ts";
+import type { ExecValues } from "../../settings/settings.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
 import type { SignalRelay } from "./signal_relay.ts";
-import { exitCodeOf } from "./signals.ts";
+import { exitCodeOf } from "../shared/signals.ts";
 
 /** Exit code for a job that has failed for good: `EX_SOFTWARE` from sysexits.h. */
 const JOB_FAILED = 70;

@@ -2,11 +2,11 @@
 
 import { assertEquals } from "@std/assert";
 import { spawn } from "node:child_process";
-import { scriptArguments } from "../../src/cli/exec/script_arguments.ts";
-import { trySignal } from "../../src/cli/exec/signals.ts";
-import { LACKS } from "../support/harness/system.ts";
-import { until } from "../support/harness/waiting.ts";
-import { skipIf } from "../tools.ts";
+import { scriptArguments } from "../../../../src/cli/exec/shared/script_arguments.ts";
+import { trySignal } from "../../../../src/cli/exec/shared/signals.ts";
+import { LACKS } from "../../../support/harness/system.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { skipIf } from "../../../tools.ts";
 
 const HOUR = 3_600_000;
 /** It survives SIGTERM, and ends by itself after a minute. */
@@ -16,7 +16,7 @@ const SCRIPT = 'trap "echo TERM" TERM; echo "$DEMOCRACY_TOKEN"; for _ in 1 2 3 4
 function startGuard(grace = HOUR) {
   const timing = { grace, margin: HOUR, period: HOUR };
   const assignment = JSON.stringify({ member: Deno.pid, command: ["sh", "-c", SCRIPT], timing });
-  const args = [...scriptArguments(import.meta.resolve("../../src/cli/exec/guard.ts")), assignment];
+  const args = [...scriptArguments(import.meta.resolve("../../../../src/cli/exec/guard/guard.ts")), assignment];
   const child = spawn(Deno.execPath(), args, { detached: true, stdio: ["ignore", "pipe", "inherit", "ipc"] });
   const [reports, lines] = [[], []];
   child.on("message", (report) => reports.push(report));

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { ON_CHANGING } from "../../base/change_advice.ts";
-import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
-import { JOIN } from "../../base/checks.ts";
-import { leaseLength } from "../../core/lease/mod.ts";
+import { ON_CHANGING } from "../../../base/change_advice.ts";
+import { BOUNDS, DEFAULTS } from "../../../base/limits.ts";
+import { JOIN } from "../../../base/checks.ts";
+import { leaseLength } from "../../../core/lease/mod.ts";
 
 /** Command timings derived from the member's timings, in ms. */
 export interface Timing {

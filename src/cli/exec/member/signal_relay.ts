@@ -10,7 +10,7 @@
 
 import process from "node:process";
 import { isatty } from "node:tty";
-import { ENDING_SIGNALS, GUARDED_SIGNALS, isEnding } from "./signals.ts";
+import { ENDING_SIGNALS, GUARDED_SIGNALS, isEnding } from "../shared/signals.ts";
 
 /**
  * How long a shutdown after SIGTERM may take, in ms. systemd waits this long by default, Kubernetes and Docker less.

@@ -17,15 +17,15 @@ import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { clearTimeout, setInterval, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { codeOf } from "../../base/error_code.ts";
-import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import { codeOf } from "../../../base/error_code.ts";
+import type { PreparedLeave } from "../../../ipc/prepared_leave.ts";
 import { CommandSignals } from "./command_signals.ts";
 import { COURIER, COURIER_VARIABLE, runCourier, startCourier } from "./courier.ts";
 import { OutsideSignals } from "./outside_signals.ts";
-import { ProcessTree } from "./process_tree.ts";
-import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
-import { GUARDED_SIGNALS } from "./signals.ts";
-import { type Lease, leftOf } from "./timing.ts";
+import { ProcessTree } from "../shared/process_tree.ts";
+import type { Assignment, GuardCommand, GuardReport } from "../shared/protocol.ts";
+import { GUARDED_SIGNALS } from "../shared/signals.ts";
+import { type Lease, leftOf } from "../shared/timing.ts";
 
 /** The polling interval for the command's children, in ms. */
 const DRAIN_PERIOD = 10;

@@ -14,18 +14,18 @@
 
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Election } from "../../api/election.ts";
-import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
-import type { CheckedDemocracy } from "../check/checked_democracy.ts";
-import { commandLineOf } from "../passwords.ts";
-import type { Environment } from "../settings/settings.ts";
+import type { Election } from "../../../api/election.ts";
+import type { PreparedLeave } from "../../../ipc/prepared_leave.ts";
+import type { CheckedDemocracy } from "../../check/checked_democracy.ts";
+import { commandLineOf } from "../../passwords.ts";
+import type { Environment } from "../../settings/settings.ts";
 import type { LeadHold } from "./lead_hold.ts";
-import type { KillMode } from "./protocol.ts";
+import type { KillMode } from "../shared/protocol.ts";
 import type { SignalRelay } from "./signal_relay.ts";
-import { exitCodeOf } from "./signals.ts";
+import { exitCodeOf } from "../shared/signals.ts";
 import { whyUnstarted } from "./start_failure.ts";
 import { hasLeaseRunLow, isHandOver, LEASE_RAN_LOW, renewalsOf, supervise } from "./supervise.ts";
-import type { Timing } from "./timing.ts";
+import type { Timing } from "../shared/timing.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
 
 /** The command to run and its settings. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import type { PreparedLeave } from "../../../ipc/prepared_leave.ts";
 import type { ProcessId } from "./proc.ts";
 import type { Timing } from "./timing.ts";
 

@@ -2,14 +2,14 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { assertEquals } from "@std/assert";
-import { LOST } from "../../src/cli/exec/execute.ts";
-import { SignalSender } from "../../src/cli/exec/signal_sender.ts";
-import { temporaryFolder } from "../repository_copy.ts";
-import { Child } from "../support/harness/child.ts";
-import { LACKS } from "../support/harness/system.ts";
-import { until } from "../support/harness/waiting.ts";
-import { toolTest } from "../tools.ts";
-import { ENDLESS, linuxTest, MAX_WAIT, Trial } from "./trial.ts";
+import { LOST } from "../../../../src/cli/exec/member/execute.ts";
+import { SignalSender } from "../../../../src/cli/exec/guard/signal_sender.ts";
+import { temporaryFolder } from "../../../repository_copy.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { LACKS } from "../../../support/harness/system.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { toolTest } from "../../../tools.ts";
+import { ENDLESS, linuxTest, MAX_WAIT, Trial } from "../../trial.ts";
 
 const PYTHON = { program: "python3", probe: ["--version"], debian: "python3" };
 /** Logs the signals that sudo before 1.9.13 would pass on, and "dropped" for the others. Ends as `CLEANS_UP` does. */
@@ -69,7 +69,7 @@ for (const fate of ["SIGKILL", "SIGSTOP"]) {
     await using member = new Child([
       Deno.execPath(),
       "eval",
-      `import { GuardedCommand } from "${import.meta.resolve("../../src/cli/exec/guarded_command.ts")}";
+      `import { GuardedCommand } from "${import.meta.resolve("../../../../src/cli/exec/member/guarded_command.ts")}";
       const timing = { grace: ${ENDLESS}, margin: 10, period: 20 };
       const assignment = { member: process.pid, command: ${JSON.stringify(command)}, timing };
       const guarded = new GuardedCommand(assignment, process.env, () => ({ remaining: 1e7, token: 1, leave: [] }));

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreater, assertMatch, assertThrows } from "@std/assert";
-import { leftOf, timingOf } from "../../src/cli/exec/timing.ts";
-import { BOUNDS, DEFAULTS } from "../../src/base/limits.ts";
+import { leftOf, timingOf } from "../../../../src/cli/exec/shared/timing.ts";
+import { BOUNDS, DEFAULTS } from "../../../../src/base/limits.ts";
 
 Deno.test("SIGTERM, grace, SIGKILL and late renewals always fit into a lease", () => {
   for (const [interval, timeout] of [[200, 1000], [100, 1500], [10, 100], [1000, 10_000], [2000, 15_000]] as const) {

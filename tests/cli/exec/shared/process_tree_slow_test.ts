@@ -4,12 +4,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { assert, assertEquals } from "@std/assert";
-import { LOST } from "../../src/cli/exec/execute.ts";
-import { statOf } from "../../src/cli/exec/proc.ts";
-import { ProcessTree } from "../../src/cli/exec/process_tree.ts";
-import { trySignal } from "../../src/cli/exec/signals.ts";
-import { block, sleep, until } from "../support/harness/waiting.ts";
-import { CLEANS_UP, ENDLESS, linuxTest, LOOP, MAX_WAIT, Trial } from "./trial.ts";
+import { LOST } from "../../../../src/cli/exec/member/execute.ts";
+import { statOf } from "../../../../src/cli/exec/shared/proc.ts";
+import { ProcessTree } from "../../../../src/cli/exec/shared/process_tree.ts";
+import { trySignal } from "../../../../src/cli/exec/shared/signals.ts";
+import { block, sleep, until } from "../../../support/harness/waiting.ts";
+import { CLEANS_UP, ENDLESS, linuxTest, LOOP, MAX_WAIT, Trial } from "../../trial.ts";
 
 const STUBBORN = `sh -c 'trap "" TERM; echo $$; exec sleep 100'`;
 const OBEDIENT = `sh -c 'trap "echo TERM; exit" TERM; ${LOOP}'`;

@@ -9,15 +9,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { clearImmediate, clearTimeout, setImmediate, setTimeout } from "node:timers";
-import type { Environment } from "../settings/settings.ts";
+import type { Environment } from "../../settings/settings.ts";
 import { guardEntry } from "./guard_entry.ts";
-import { ProcessTree } from "./process_tree.ts";
-import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
-import { scriptArguments } from "./script_arguments.ts";
-import { trySignal } from "./signals.ts";
+import { ProcessTree } from "../shared/process_tree.ts";
+import type { Assignment, GuardCommand, GuardReport } from "../shared/protocol.ts";
+import { scriptArguments } from "../shared/script_arguments.ts";
+import { trySignal } from "../shared/signals.ts";
 import { commandFailure, guardExit, guardFailure, type StartFailure } from "./start_failure.ts";
 import { StopRequests } from "./stop_requests.ts";
-import { sweepTimeOf } from "./timing.ts";
+import { sweepTimeOf } from "../shared/timing.ts";
 
 /** The member's reply to the guard's lease query. */
 export type Renewal = Omit<Extract<GuardCommand, { type: "lease" }>, "type" | "at" | "wall">;

@@ -10,10 +10,10 @@
  */
 
 import process from "node:process";
-import { Group } from "./group.ts";
-import type { ProcessId } from "./proc.ts";
+import { Group } from "../shared/group.ts";
+import type { ProcessId } from "../shared/proc.ts";
 import { Sentinel } from "./sentinel.ts";
-import { ENDING_SIGNALS, type EndingSignal } from "./signals.ts";
+import { ENDING_SIGNALS, type EndingSignal } from "../shared/signals.ts";
 
 /**
  * A signal to the guard and one to the sentinel belong to the same sweep only if they are less than this many ms apart.

@@ -15,11 +15,11 @@ import { spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { codeOf } from "../../base/error_code.ts";
-import { parseAddress } from "../../base/address.ts";
-import { ProcessTree } from "./process_tree.ts";
-import type { CourierOptions } from "./protocol.ts";
-import { scriptArguments } from "./script_arguments.ts";
+import { codeOf } from "../../../base/error_code.ts";
+import { parseAddress } from "../../../base/address.ts";
+import { ProcessTree } from "../shared/process_tree.ts";
+import type { CourierOptions } from "../shared/protocol.ts";
+import { scriptArguments } from "../shared/script_arguments.ts";
 
 /** The argument that makes the guard's entry run the courier. */
 export const COURIER = "courier";

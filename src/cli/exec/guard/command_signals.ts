@@ -13,10 +13,10 @@
 import type { ChildProcess } from "node:child_process";
 import process from "node:process";
 import { setTimeout } from "node:timers";
-import type { ProcessTree } from "./process_tree.ts";
-import type { KillMode } from "./protocol.ts";
+import type { ProcessTree } from "../shared/process_tree.ts";
+import type { KillMode } from "../shared/protocol.ts";
 import { SignalSender } from "./signal_sender.ts";
-import { trySignal } from "./signals.ts";
+import { trySignal } from "../shared/signals.ts";
 
 /** Sends signals to one command that has been started. */
 export class CommandSignals {
