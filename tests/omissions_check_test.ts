@@ -24,7 +24,12 @@ const ADDITIONS: readonly Addition[] = [
   {
     file: "src/host/events/events.ts",
     to: "LifecycleEvents",
-    wanted: ["src/cli/report.ts", "src/host/events/events.ts", "src/sidecar/sidecar.ts", "src/ui/member_page.ts"],
+    wanted: [
+      "src/cli/output/report.ts",
+      "src/host/events/events.ts",
+      "src/sidecar/sidecar.ts",
+      "src/ui/member_page.ts",
+    ],
   },
   { file: "src/base/message_name.ts", to: "EVENT_NAMES", wanted: ["src/worker/announcer.ts"] },
   { file: "src/options/options.ts", to: "Options", wanted: ["src/cli/settings/settings.ts", "src/options/options.ts"] },

@@ -4,10 +4,10 @@
 import "npm:pg@8"; // The command loads it by a computed name, which the fetch cannot see.
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
 import { exec } from "../../src/cli/commands/exec.ts";
-import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
+import { readClusterOptions } from "../../src/cli/witness/cluster_options.ts";
 import { readExecSettings } from "../../src/cli/settings/exec_settings.ts";
 import { type Environment, type Values, withoutSecrets } from "../../src/cli/settings/settings.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { openJobStore } from "../../src/cli/witness/job_store.ts";
 import { openOutside } from "../../src/cli/witness/outside_store.ts";
 import { LeaseStore } from "../../src/kubernetes/lease_store.ts";

@@ -3,7 +3,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { BOUNDS, DEFAULTS } from "../../src/base/limits.ts";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
 import { ALL_VOTE } from "../../src/options/chosen_voters.ts";
 

@@ -3,7 +3,7 @@
 import process from "node:process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { commandLineOf, withoutQuotedSecrets } from "../../src/cli/passwords.ts";
+import { commandLineOf, withoutQuotedSecrets } from "../../src/cli/errors/passwords.ts";
 import { run } from "../../src/cli/program.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { ROOT } from "../../scripts/base/process.ts";

@@ -11,7 +11,7 @@ import {
   SIDECAR_SETTINGS,
   variableOf,
 } from "../../src/cli/settings/settings.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 
 const readSettings = (settings, flags, environment) => readAndWarn(settings, flags, environment, () => {});
 

@@ -1,8 +1,8 @@
 /** Who tells of a firing that was given up, and for how long. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { firingNotes, jobLines } from "../../src/cli/job_lines.ts";
 import { jobHostOf } from "../../src/jobs/job_host.ts";
+import { firingNotes, jobLines } from "../../src/cli/output/job_lines.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { endedIn, withoutRetriable } from "../../src/jobs/records/firing.ts";
 import { Firings } from "../../src/jobs/rules/firings.ts";

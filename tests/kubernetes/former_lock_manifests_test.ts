@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { FINE, listOf, objectsOf, workloadOf } from "./manifest_objects.ts";
 
 Deno.test("--former-lock names the lock to the pods, and grants them that one object", async () => {

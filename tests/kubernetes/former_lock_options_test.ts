@@ -1,8 +1,8 @@
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { startMember } from "../../src/cli/member.ts";
-import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { startMember } from "../../src/cli/startup/member.ts";
+import { readClusterOptions } from "../../src/cli/witness/cluster_options.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { formatFormerLock, formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
 import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";

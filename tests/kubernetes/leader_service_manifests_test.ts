@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { FINE, listOf, objectsOf, workloadOf } from "./manifest_objects.ts";
 
 const LEADER = { leaderService: "primary", leaderPort: 8080 };

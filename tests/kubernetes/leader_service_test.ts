@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { exec } from "../../src/cli/commands/exec.ts";
-import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { readClusterOptions } from "../../src/cli/witness/cluster_options.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { TOKEN } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { observeLeadOf } from "../../src/options/lead_observer.ts";

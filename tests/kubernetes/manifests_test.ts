@@ -5,7 +5,7 @@ import { parseAllDocuments } from "yaml";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { printManifests } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { printedBy } from "../cli/printed.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { FINE } from "./manifest_objects.ts";

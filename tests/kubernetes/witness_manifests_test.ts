@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { runCli } from "../support/harness/command.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";

@@ -1,7 +1,7 @@
 /** Tests that the page, the log and the command's output tell a peer that has left from one that has fallen silent. */
 
 import { assertEquals } from "@std/assert";
-import { report } from "../../src/cli/report.ts";
+import { report } from "../../src/cli/output/report.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
 import { badgeOf } from "../../src/ui/page/words.ts";

@@ -1,7 +1,7 @@
 /** What the page and the command line say of a job after a cancel, a retry or a crash. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { jobLines } from "../../src/cli/job_lines.ts";
+import { jobLines } from "../../src/cli/output/job_lines.ts";
 import { runTable } from "../../src/cli/jobs/tables.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { excusedUntil } from "../../src/jobs/rules/latest_ending.ts";

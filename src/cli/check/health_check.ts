@@ -9,7 +9,7 @@ import { BOUNDS } from "../../base/limits.ts";
 import { JOIN } from "../../base/checks.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 import { NotStartedError, type Probe, probeOf } from "./probe.ts";
 
 /** Why a check did not pass. */

@@ -14,7 +14,7 @@ import { codeOf } from "../../base/error_code.ts";
 import { describe } from "../../base/errors.ts";
 import { directStatus } from "../http/direct_request.ts";
 import type { Environment } from "../settings/settings.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 
 /** Resolves if the check passes, and rejects with the reason if not. Ends soon after `signal` aborts. */
 export type Probe = (signal: AbortSignal) => Promise<void>;

@@ -6,10 +6,10 @@
 
 import type { ValuesOf } from "../settings/setting.ts";
 import type { CORDON_SETTINGS } from "../settings/settings.ts";
-import { UNAVAILABLE } from "../exit_codes.ts";
+import { UNAVAILABLE } from "../errors/exit_codes.ts";
 import { askSidecar } from "../http/sidecar_client.ts";
-import { complain, say } from "../terminal.ts";
-import { UsageError } from "../usage_error.ts";
+import { complain, say } from "../output/terminal.ts";
+import { UsageError } from "../errors/usage_error.ts";
 
 type CordonAnswer = { readonly id: string; readonly eligible: boolean } | { readonly error: string };
 

@@ -21,8 +21,8 @@ import { ALL_VOTE, CHOSEN_VOTERS } from "../../options/chosen_voters.ts";
 import { probeOf } from "../check/probe.ts";
 import type { ManifestValues } from "../settings/manifest_settings.ts";
 import { flagOf } from "../settings/settings.ts";
-import { UsageError } from "../usage_error.ts";
-import { isStore } from "../witness/choice.ts";
+import { UsageError } from "../errors/usage_error.ts";
+import { isStore } from "../settings/witness_choice.ts";
 
 /** A Kubernetes naming rule. */
 interface NameRule {

@@ -13,8 +13,8 @@ import { type ManifestOptions, usesApi } from "../../kubernetes/manifests/manife
 import { kustomizeBase } from "../../kubernetes/manifests/kustomization.ts";
 import { isCommand } from "../check/probe.ts";
 import type { ManifestValues } from "../settings/manifest_settings.ts";
-import { complain, say } from "../terminal.ts";
-import { UsageError } from "../usage_error.ts";
+import { complain, say } from "../output/terminal.ts";
+import { UsageError } from "../errors/usage_error.ts";
 import { manifestOptions, STOP_FIRST } from "./manifest_validation.ts";
 
 /** Prints the manifests that the settings describe, or writes them into files; resolves with the exit code. */

@@ -12,11 +12,11 @@ import { readJobs } from "../../jobs/admin/listing.ts";
 import type { JobStatus } from "../../jobs/status.ts";
 import { sidecarJobOf } from "../../sidecar/jobs.ts";
 import { parseRecord } from "../../wire/record_text.ts";
-import { jobLines } from "../job_lines.ts";
+import { jobLines } from "../output/job_lines.ts";
 import type { ValuesOf } from "../settings/setting.ts";
 import type { Environment, STATUS_SETTINGS } from "../settings/settings.ts";
-import { UNAVAILABLE, UNREADABLE } from "../exit_codes.ts";
-import { complain, say } from "../terminal.ts";
+import { UNAVAILABLE, UNREADABLE } from "../errors/exit_codes.ts";
+import { complain, say } from "../output/terminal.ts";
 import { nearbyPids } from "../witness/nearby_pids.ts";
 import { openOutside } from "../witness/outside_store.ts";
 

@@ -5,8 +5,8 @@
  */
 
 import { timeOf } from "../../sidecar/iso_time.ts";
-import { instantOf } from "../job_lines.ts";
-import { UsageError } from "../usage_error.ts";
+import { instantOf } from "../output/job_lines.ts";
+import { UsageError } from "../errors/usage_error.ts";
 
 /** Unix ms must have exactly 13 digits. A shorter number could be meant as seconds, or as a date without its dashes. */
 const UNIX_MS = /^\d{13}$/u;

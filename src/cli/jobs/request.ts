@@ -5,13 +5,13 @@
  */
 
 import { booleanIn } from "../../base/typed_text.ts";
-import { refuseLogin } from "../passwords.ts";
+import { refuseLogin } from "../errors/passwords.ts";
 import { readSettings } from "../settings/read_settings.ts";
 import type { ValuesOf } from "../settings/setting.ts";
 import { ADMIN_SETTINGS, type Environment, type Flags } from "../settings/settings.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 import type { Warn } from "../settings/values.ts";
-import { isStore } from "../witness/choice.ts";
+import { isStore } from "../settings/witness_choice.ts";
 import { parseFiringTime } from "./firing_time.ts";
 
 const PRINTED_TIME = /^[\d-]{10}T[\d:]{8}(\.\d{3})?Z$/u;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { aligned } from "../columns.ts";
-import { electionLines, tokenSuffix } from "../election_lines.ts";
+import { aligned } from "../output/columns.ts";
+import { electionLines, tokenSuffix } from "../output/election_lines.ts";
 import type { Answer, MemberRow } from "./answer.ts";
 
 const UNKNOWN = "?";

@@ -8,7 +8,7 @@ import stripJsonComments from "strip-json-comments";
 import { type Document, isScalar, LineCounter, parseDocument, visit, YAMLError, YAMLParseError } from "yaml";
 import { closestTo } from "../../base/closest.ts";
 import { textOfFile } from "../../options/text_file.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 
 const NBSP = "\u00a0";
 /** The most lines that are tried as the cause of an error, because each try parses the whole file. */

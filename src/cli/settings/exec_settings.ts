@@ -17,7 +17,7 @@ import {
   MEMBER_SETTINGS,
   WATCH_SETTINGS,
 } from "./settings.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 import type { Warn } from "./values.ts";
 
 /** Settings that do not apply, and the end of the error for such a flag. */

@@ -7,7 +7,7 @@
 import { numberIn } from "../../base/typed_text.ts";
 import { listOf } from "./setting.ts";
 import { parseBoolean, parseDuration, parseNumber, type Warn } from "./values.ts";
-import { parseWitness } from "../witness/choice.ts";
+import { parseWitness } from "./witness_choice.ts";
 
 /** Settings that only a job with a schedule reads. */
 export const SCHEDULE_SETTINGS = listOf([

@@ -5,7 +5,7 @@
  */
 
 import { refuseEmptySecret, secretsOfFile } from "../../options/secret_text.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 import type { Environment, Values } from "./settings.ts";
 
 /** Returns the option `secret`, if the settings have one. */

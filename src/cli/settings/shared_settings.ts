@@ -6,7 +6,7 @@
 
 import type { Setting } from "./setting.ts";
 import { parseBoolean, parseDuration } from "./values.ts";
-import { parseWitness } from "../witness/choice.ts";
+import { parseWitness } from "./witness_choice.ts";
 
 type WitnessName = "witness" | "outage" | "patient";
 

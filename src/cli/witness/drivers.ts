@@ -10,7 +10,7 @@ import { importPackage } from "../../witness/connection/import_package.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import type { Connect } from "../../witness/connection/link.ts";
 import type { StoreUrl } from "../../witness/connection/store_url.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 
 const IS_DENO = "deno" in process.versions;
 

@@ -6,10 +6,10 @@
 
 import { isLoopback, isWildcard, parseAddress } from "../../base/address.ts";
 import type { Witness } from "../../contracts/witness.ts";
-import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
+import { clusterOf, readClusterOptions } from "./cluster_options.ts";
 import type { Environment, ExecValues } from "../settings/settings.ts";
-import { UsageError } from "../usage_error.ts";
-import { isStore } from "./choice.ts";
+import { UsageError } from "../errors/usage_error.ts";
+import { isStore } from "../settings/witness_choice.ts";
 import { openStore } from "./open_store.ts";
 
 /** Where a job is recorded. */

@@ -9,7 +9,7 @@ import { checkDirectory, Folder } from "../../witness/proofs/folder.ts";
 import { thisMachine } from "../../witness/proofs/machine.ts";
 import { STORES_SECTION } from "../../witness/proofs/store_attach.ts";
 import type { Values } from "../settings/settings.ts";
-import { isStore } from "./choice.ts";
+import { isStore } from "../settings/witness_choice.ts";
 
 /**
  * Returns the pids of the members that have registered in the witness directory on this host. The key is the member's

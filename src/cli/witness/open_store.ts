@@ -13,8 +13,8 @@ import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { StoreConnection } from "../../witness/connection/store_connection.ts";
 import type { StoreUrl } from "../../witness/connection/store_url.ts";
 import type { Values } from "../settings/settings.ts";
-import { UsageError } from "../usage_error.ts";
-import type { LocalChoice } from "./choice.ts";
+import { UsageError } from "../errors/usage_error.ts";
+import type { LocalChoice } from "../settings/witness_choice.ts";
 import { commandDriver } from "./drivers.ts";
 
 /**

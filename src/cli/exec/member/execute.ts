@@ -17,7 +17,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Election } from "../../../api/election.ts";
 import type { PreparedLeave } from "../../../ipc/prepared_leave.ts";
 import type { CheckedDemocracy } from "../../check/checked_democracy.ts";
-import { commandLineOf } from "../../passwords.ts";
+import { commandLineOf } from "../../errors/passwords.ts";
 import type { Environment } from "../../settings/settings.ts";
 import type { LeadHold } from "./lead_hold.ts";
 import type { KillMode } from "../shared/protocol.ts";

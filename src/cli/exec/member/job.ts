@@ -15,7 +15,7 @@ import { readJitter, readRetryOptions } from "../../../jobs/options.ts";
 import { runOnce } from "../../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../../jobs/schedule.ts";
 import { jobsOf } from "../../../jobs/status.ts";
-import { instantOf } from "../../job_lines.ts";
+import { instantOf } from "../../output/job_lines.ts";
 import { JOIN } from "../../../base/checks.ts";
 import type { ExecValues } from "../../settings/settings.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";

@@ -8,7 +8,7 @@
 import process from "node:process";
 import { sleep } from "../../../base/waits.ts";
 import { type JobContext, StoppedRun } from "../../../jobs/context.ts";
-import { commandLineOf } from "../../passwords.ts";
+import { commandLineOf } from "../../errors/passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
 import { exitCodeOf } from "../shared/signals.ts";

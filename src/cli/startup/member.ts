@@ -4,21 +4,21 @@
  * @module
  */
 
-import { Democracy } from "../api/democracy.ts";
-import { DEFAULTS } from "../base/limits.ts";
-import type { Logger } from "../base/logger.ts";
-import { warnOfProcessOne } from "../host/process/process_one.ts";
-import type { Options } from "../options/options.ts";
-import { followSecretFile } from "../options/secret_file.ts";
-import { withTraits } from "../contracts/store_traits.ts";
-import { CheckedDemocracy } from "./check/checked_democracy.ts";
-import { readCheck } from "./check/health_check.ts";
-import { clusterOf, isPodsVoters, readClusterOptions } from "./settings/cluster_options.ts";
-import { readSecrets } from "./settings/secrets.ts";
-import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings/settings.ts";
-import { complain, noteReported } from "./terminal.ts";
-import { UsageError } from "./usage_error.ts";
-import { logTo } from "../base/log/journal.ts";
+import { Democracy } from "../../api/democracy.ts";
+import { DEFAULTS } from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import { warnOfProcessOne } from "../../host/process/process_one.ts";
+import type { Options } from "../../options/options.ts";
+import { followSecretFile } from "../../options/secret_file.ts";
+import { withTraits } from "../../contracts/store_traits.ts";
+import { CheckedDemocracy } from "../check/checked_democracy.ts";
+import { readCheck } from "../check/health_check.ts";
+import { clusterOf, isPodsVoters, readClusterOptions } from "../witness/cluster_options.ts";
+import { readSecrets } from "../settings/secrets.ts";
+import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "../settings/settings.ts";
+import { complain, noteReported } from "../output/terminal.ts";
+import { UsageError } from "../errors/usage_error.ts";
+import { logTo } from "../../base/log/journal.ts";
 
 /** A member and the options that its callers need. */
 export interface Member {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { escapeUnprintable } from "../base/printable.ts";
+import { escapeUnprintable } from "../../base/printable.ts";
 
 /** Returns a line for each row, with the cells of each column padded to one width. */
 export function aligned(rows: readonly (readonly string[])[]): string[] {

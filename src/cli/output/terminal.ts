@@ -8,13 +8,13 @@
  */
 
 import process from "node:process";
-import { onAbort } from "../base/abort.ts";
-import { SYSTEM_CLOCK } from "../base/clock.ts";
-import { codeOf } from "../base/error_code.ts";
-import { escapeUnprintable } from "../base/printable.ts";
-import { endsWithin } from "../base/waits.ts";
+import { onAbort } from "../../base/abort.ts";
+import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { codeOf } from "../../base/error_code.ts";
+import { escapeUnprintable } from "../../base/printable.ts";
+import { endsWithin } from "../../base/waits.ts";
 import { Outlet } from "./outlet.ts";
-import { withoutQuotedSecrets } from "./passwords.ts";
+import { withoutQuotedSecrets } from "../errors/passwords.ts";
 
 /** How long the exit waits for the reader of a log, in ms. */
 const LOG_WAIT = 1000;

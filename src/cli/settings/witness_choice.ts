@@ -8,7 +8,7 @@ import { type LeaseChoice, leaseChoiceIn, plainWordOf } from "../../kubernetes/w
 import { cleaned, likelyCauseOf } from "../../base/typed_text.ts";
 import { isStoreUrl, STORE_KINDS, storeUrlIn } from "../../witness/connection/kinds.ts";
 import type { StoreUrl } from "../../witness/connection/store_url.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../errors/usage_error.ts";
 
 /** `local:NAME`: the record of the cluster NAME is kept in a directory on this machine. */
 export interface LocalChoice {

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { MemberInfo } from "../core/effect.ts";
-import type { Democracy } from "../api/democracy.ts";
-import { onEach } from "../host/events/events.ts";
-import { onRemoval } from "../host/removals.ts";
+import type { MemberInfo } from "../../core/effect.ts";
+import type { Democracy } from "../../api/democracy.ts";
+import { onEach } from "../../host/events/events.ts";
+import { onRemoval } from "../../host/removals.ts";
 
 /** The output format: human-readable text, or one JSON object per line. */
 export type Format = "text" | "json";

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { editDistance } from "../base/closest.ts";
-import { withoutPasswords } from "../base/passwords.ts";
+import { editDistance } from "../../base/closest.ts";
+import { withoutPasswords } from "../../base/passwords.ts";
 import { UsageError } from "./usage_error.ts";
 
 /** Whether the text is a URL with a login. */

@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects, assertThrows } from "@std/assert";
-import { clusterOf, isPodsVoters, readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
+import { clusterOf, isPodsVoters, readClusterOptions } from "../../../src/cli/witness/cluster_options.ts";
+import { UsageError } from "../../../src/cli/errors/usage_error.ts";
 
 const LOCAL = { kind: "local", name: "app" };
 

@@ -6,7 +6,7 @@
 
 import { fstatSync, writeFileSync } from "node:fs";
 import process from "node:process";
-import { unlessAborted } from "../base/waits.ts";
+import { unlessAborted } from "../../base/waits.ts";
 
 type StreamName = "stdout" | "stderr";
 

@@ -9,9 +9,9 @@ import { canonicalHost } from "../../base/address.ts";
 import { parseHttpAddress } from "../../sidecar/http_address.ts";
 import type { Answer, Listening } from "../../sidecar/listen.ts";
 import type { ClientWaits } from "../../sidecar/served_election.ts";
-import type { Member } from "../member.ts";
+import type { Member } from "./member.ts";
 import type { Values } from "../settings/settings.ts";
-import { complain } from "../terminal.ts";
+import { complain } from "../output/terminal.ts";
 
 /** An HTTP server that is bound but responds with 503 until the member exists. */
 export interface HttpServer {

@@ -1,6 +1,6 @@
 import { assertRejects } from "@std/assert";
-import { BindError } from "../../src/base/errors.ts";
-import { startMember } from "../../src/cli/member.ts";
+import { BindError } from "../../../src/base/errors.ts";
+import { startMember } from "../../../src/cli/startup/member.ts";
 
 const ALONE = { source: "127.0.0.1:0", peers: [], isolation: "none" };
 

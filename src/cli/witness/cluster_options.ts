@@ -9,11 +9,11 @@ import type { Discovery } from "../../discovery/discovery.ts";
 import { formatFormerLock, formerLockIn } from "../../kubernetes/former_lock/choice.ts";
 import type { LeaseChoice } from "../../kubernetes/witness_choice.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
-import { type Environment, type Values, withoutSecrets } from "./settings.ts";
+import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
 import { HAS_COMMENT, hasComment } from "../../base/typed_text.ts";
-import { UsageError } from "../usage_error.ts";
-import { isStore } from "../witness/choice.ts";
-import type { OpenStore } from "../witness/open_store.ts";
+import { UsageError } from "../errors/usage_error.ts";
+import { isStore } from "../settings/witness_choice.ts";
+import type { OpenStore } from "./open_store.ts";
 
 /** Some of a member's options. The library validates them. */
 export type ClusterOptions = Readonly<Record<string, unknown>>;
@@ -45,7 +45,7 @@ export async function readClusterOptions(
     );
   }
   if (!isStore(witness)) return { options: await readPeers(values, environment) };
-  const { openStore } = await import("../witness/open_store.ts");
+  const { openStore } = await import("./open_store.ts");
   const store = await openStore(witness, values);
   return { options: { ...await readPeers(values, environment), ...store.options }, store };
 }

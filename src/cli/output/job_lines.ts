@@ -4,12 +4,19 @@
  * @module
  */
 
-import { shortList } from "../base/short_list.ts";
-import { escapeUnprintable } from "../base/printable.ts";
-import type { RunInfo } from "../jobs/records/record.ts";
-import type { JobStatus } from "../jobs/status.ts";
-import { formatDuration } from "../base/duration_text.ts";
-import { isFailing, isHeldUp, isRetry, owedFirings, shownOutcome, UNDECLARED_HINT } from "../jobs/rules/attention.ts";
+import { shortList } from "../../base/short_list.ts";
+import { escapeUnprintable } from "../../base/printable.ts";
+import type { RunInfo } from "../../jobs/records/record.ts";
+import type { JobStatus } from "../../jobs/status.ts";
+import { formatDuration } from "../../base/duration_text.ts";
+import {
+  isFailing,
+  isHeldUp,
+  isRetry,
+  owedFirings,
+  shownOutcome,
+  UNDECLARED_HINT,
+} from "../../jobs/rules/attention.ts";
 
 /** How many of a job's firings one line names. */
 const FIRINGS_NAMED = 3;
