@@ -82,7 +82,7 @@ function coreProblem(path: string, target: string): string | undefined {
 }
 
 /** The jobs' folders, from the top. */
-const JOB_FLOORS = ["schedules", "runs", "member", "rules", "patterns", "records"];
+const JOB_FLOORS = ["admin", "schedules", "runs", "member", "rules", "patterns", "records"];
 
 function jobsProblem(path: string, target: string): string | undefined {
   const [from, to] = [path, target].map((file) => /^src\/jobs\/(\w+)\//.exec(file)?.[1]);

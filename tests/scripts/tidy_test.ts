@@ -54,7 +54,8 @@ Deno.test("tidy: an import against the layering is found", () => {
 
 Deno.test("tidy: the jobs' folders keep their order, also for types", () => {
   assertEquals(found({ "src/jobs/runs/a.ts": `import "../member/b.ts";\nimport "../options.ts";` }), []);
-  for (const [from, to] of [["runs", "schedules"], ["member", "runs"], ["records", "member"]]) {
+  const backwards = [["schedules", "admin"], ["runs", "schedules"], ["member", "runs"], ["records", "member"]];
+  for (const [from, to] of backwards) {
     const path = `src/jobs/${from}/a.ts`;
     assertEquals(found({ [path]: `import type { B } from "../${to}/b.ts";` }), [`layers ${path}:1`]);
   }

@@ -1,97 +1,22 @@
 /**
- * The status of one job, and of all the jobs in a store.
+ * Reads the status of all the jobs in a store.
  *
  * @module
  */
 
 import type { Witness } from "../../contracts/witness.ts";
 import { type Caller, StoreClient } from "../records/client.ts";
-import {
-  CommandStore,
-  type Control,
-  type LoggedCommand,
-  pendingRetries,
-  pendingTrigger,
-  runIdOf,
-} from "../records/commands.ts";
-import type { Timetable } from "../rules/calendar.ts";
-import { Firings } from "../rules/firings.ts";
+import { CommandStore, type LoggedCommand } from "../records/commands.ts";
+import { roomForRetries } from "../records/firing.ts";
 import { readNames } from "../records/names.ts";
-import { lastRunOf, offeredIn, roomForRetries, runOf, waitingIn } from "../records/firing.ts";
-import { isFinished, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "../records/record.ts";
-import { excusedUntil, latestEnding } from "../rules/latest_ending.ts";
-import { pastPauses } from "../rules/pauses.ts";
+import { isFinished, jobKey, type JobRecord, parseJob } from "../records/record.ts";
+import { Firings } from "../rules/firings.ts";
+import { scheduleStatus, statusFrom } from "../rules/job_status.ts";
 import { Starts } from "../rules/starts.ts";
-import { countUndone } from "../rules/undone.ts";
 import type { JobStatus } from "../status.ts";
 
 /** How many records are read concurrently. */
 const LISTING_READS = 8;
-
-/** Returns a job's status without the fields of a schedule. `room` is how many given-up firings can be retried. */
-export function statusFrom(name: string, record: JobRecord | undefined, control: Control, room: number = 0): JobStatus {
-  const failures = record?.failures ?? 0;
-  const last = lastRunOf(record);
-  const [waiting] = waitingIn(record);
-  const retried = pendingRetries(control, record).map(({ id }) => id);
-  const givenUp = offeredIn(record, room, retried).map(({ id, at, isTriggered }) => ({
-    at,
-    isTriggered,
-    isRetried: retried.includes(id),
-  }));
-  return {
-    name,
-    pattern: null,
-    timezone: null,
-    next: null,
-    overdueSince: null,
-    failures,
-    last,
-    isPaused: control.isPaused === true && !isFinished(record),
-    isTriggered: pendingTrigger(control, record) !== undefined,
-    ...isRunning(record) && (last!.isCancelled || runIdOf(last!) === control.cancelled) && { isCancelling: true },
-    ...waiting && { waiting: runOf(waiting) },
-    ...givenUp.length > 0 && { givenUp },
-  };
-}
-
-/** What a status needs of a schedule, as a member has declared it or as its record has it. */
-interface ListedSchedule {
-  readonly starts: Starts;
-  readonly catchUp: Timetable["catchUp"] | undefined;
-  /** The firings after this time, in ms since the Unix epoch, have neither begun nor been skipped. */
-  readonly since: number;
-  /** How many given-up firings can be retried in the job's store. */
-  readonly room: number;
-}
-
-/** Returns a schedule's status at `now`. */
-export function scheduleStatus(
-  name: string,
-  record: JobRecord | undefined,
-  control: Control,
-  { starts, catchUp, since, room }: ListedSchedule,
-  now: number,
-): JobStatus {
-  const { firings, firings: { pattern, timezone } } = starts;
-  const needsEachFiring = catchUp === "all";
-  const undone = countUndone(record, control, { firings, needsEachFiring }, now);
-  const ending = latestEnding(record, control, firings);
-  const status: JobStatus = {
-    ...statusFrom(name, record, control, room),
-    pattern,
-    timezone,
-    ...ending && { latestEnding: ending },
-    ...undone > 0 && { undone },
-    ...catchUp === "all" && { catchUp },
-  };
-  if (control.isPaused) return status;
-  const excused = excusedUntil(record, control, needsEachFiring, now);
-  const oldest = firings.after(pastPauses(firings, control, Math.max(since, excused)));
-  const next = firings.after(Math.max(since, now));
-  const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
-  return { ...status, next: next === Infinity ? null : next, overdueSince };
-}
 
 /**
  * Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable.
