@@ -1,43 +1,18 @@
 /**
- * The wrapper for servers whose handlers take a `Request` and return a `Response`.
+ * Routes the requests of servers whose handlers take a `Request` and return a `Response`.
  *
  * @module
  */
 
-import type { Election } from "../api/election.ts";
 import type { AdmittedRequest } from "../host/http/request_gate.ts";
 import { idleLimitOf, incomingOf, responseOf, skipCompression } from "./fetch_messages.ts";
 import { isGuarded, isWithheld, isWrite } from "./late_response.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
-import { checkRuntime, readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
+import { ROUTE } from "./options.ts";
 import { NO_SHARD } from "./refusals.ts";
-import { leaderRoute, type Route } from "./route.ts";
+import type { Route } from "./route.ts";
 import { routerOf } from "./router.ts";
 import { followBody } from "./streamed_body.ts";
-
-/**
- * Wraps a handler of `Deno.serve`, `Bun.serve` or a framework, so that it runs only on the leader. A follower forwards
- * the request to the `url` in the leader's `metadata`. A hand-over lets the running handlers finish, and with
- * them the streamed body of any response but that to a GET or HEAD.
- *
- * @param election A `Democracy`, one of its named elections, or a fake.
- * @param handler Gets the server's arguments unchanged. If it throws, the server gets the error, and the member stays
- * the leader.
- * @param options `hold` is the longest wait for a leader, in ms.
- * @returns The handler for the server. If routing fails, it responds with 503 if the request has not run, or 502 if it
- * may have.
- * @throws {TypeError | RangeError} If an argument is invalid, or in Deno before 2.8 or Bun before 1.4.5.
- */
-export function onLeader<Given extends Request, Rest extends unknown[]>(
-  election: Election,
-  handler: (request: Given, ...rest: Rest) => Response | Promise<Response>,
-  options: RoutingOptions = {},
-): (request: Given, ...rest: Rest) => Response | Promise<Response> {
-  checkRuntime();
-  const route = leaderRoute(readGate(election));
-  ROUTE.callable("handler", handler);
-  return routedHandler(() => route, handler, readHold(options, route.scope));
-}
 
 /** Wraps a handler. `routeOf` returns each request's route, or undefined for a 404. */
 export function routedHandler<Given extends Request, Rest extends unknown[]>(

@@ -1,20 +1,19 @@
 /**
- * The wrapper for Express, Fastify and `node:http`.
+ * Routes the requests of Express, Fastify and `node:http`.
  *
  * @module
  */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Election } from "../api/election.ts";
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import type { AdmittedRequest } from "../host/http/request_gate.ts";
 import { guardResponse, isGuarded } from "./late_response.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
 import { type Answer, breakOff, byName, type Incoming, listOf, mayHaveBody, sendHead } from "./message.ts";
-import { checkRuntime, readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
+import { ROUTE } from "./options.ts";
 import { asBelieved } from "./proxy_headers.ts";
 import { BODY_READ_TOO_EARLY, NO_SHARD } from "./refusals.ts";
-import { leaderRoute, type Route } from "./route.ts";
+import type { Route } from "./route.ts";
 import { routerOf } from "./router.ts";
 
 /**
@@ -30,24 +29,6 @@ export type LeaderMiddleware = (
   response: { readonly writableEnded: boolean } | { readonly raw: { readonly writableEnded: boolean } },
   next: () => void,
 ) => void;
-
-/**
- * Creates middleware for Express, Fastify or `node:http`. The handlers after it run only on the leader. A follower
- * forwards the request to the `url` in the leader's `metadata`, so put the middleware before any body parser.
- *
- * A hand-over lets the running requests finish. A request counts as running until its handler calls `response.end()`,
- * or answers a GET with an event stream. If the client disconnects first, it counts for at most `patience` longer.
- *
- * @param election A `Democracy`, one of its named elections, or a fake.
- * @param options `hold` is the longest wait for a leader, in ms.
- * @returns The middleware. If routing fails, it responds with 503 if the request has not run, or 502 if it may have.
- * @throws {TypeError | RangeError} If an argument is invalid, or in Deno before 2.8 or Bun before 1.4.5.
- */
-export function leaderMiddleware(election: Election, options: RoutingOptions = {}): LeaderMiddleware {
-  checkRuntime();
-  const route = leaderRoute(readGate(election));
-  return routedMiddleware(() => route, readHold(options, route.scope));
-}
 
 /** Creates middleware. `routeOf` returns each request's route, or undefined for a 404. */
 export function routedMiddleware(

@@ -1,5 +1,5 @@
 /**
- * The wrappers for shards. They choose a route for each request, and leave the rest to the leader's wrappers.
+ * The wrappers for shards. They choose a route for each request.
  *
  * @module
  */
@@ -10,9 +10,10 @@ import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { partOf } from "../host/door.ts";
 import type { GatedShards } from "../host/http/gated_shards.ts";
+import { type GatedShards, shardsOf } from "../host/http/gated_shards.ts";
+import { routedHandler } from "./fetch_handler.ts";
 import type { ShardRequest } from "./lead_of.ts";
 import { type LeaderMiddleware, routedMiddleware } from "./node_middleware.ts";
-import { routedHandler } from "./fetch_handler.ts";
 import { checkRuntime, readHold, type RoutingOptions } from "./options.ts";
 import { ownerRoute, type Route } from "./route.ts";
 import { routerOf } from "./router.ts";
