@@ -9,7 +9,16 @@ import { SYSTEM_CLOCK } from "../base/clock.ts";
 import type { AdmittedRequest } from "../host/http/request_gate.ts";
 import { guardResponse, isGuarded } from "./late_response.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
-import { type Answer, breakOff, byName, type Incoming, listOf, mayHaveBody, sendHead } from "./message.ts";
+import {
+  announcesBody,
+  type Answer,
+  breakOff,
+  byName,
+  type Incoming,
+  listOf,
+  mayHaveBody,
+  sendHead,
+} from "./message.ts";
 import { ROUTE } from "./options.ts";
 import { asBelieved } from "./proxy_headers.ts";
 import { BODY_READ_TOO_EARLY, NO_SHARD } from "./refusals.ts";
@@ -120,10 +129,10 @@ function incomingOf(
   onClose(response, () => left.abort(null));
   // Earlier middleware runs again on the leader, so forward the headers as the client sent them.
   const headers = listOf(request.rawHeaders);
-  const { host, ":authority": authority, "content-length": length, "transfer-encoding": encoding } = request.headers;
+  const { host, ":authority": authority } = request.headers;
   if (host === undefined && typeof authority === "string") headers.push(["host", authority]);
   // In HTTP/2, no header has to announce a body.
-  const hasBody = (length ?? encoding) !== undefined || request.httpVersionMajor > 1;
+  const hasBody = announcesBody(request.headers) || request.httpVersionMajor > 1;
   return {
     method: request.method!,
     target: request.originalUrl ?? request.url!,
