@@ -5,6 +5,7 @@
  */
 
 import { SYSTEM_CLOCK } from "../base/clock.ts";
+import { Recent } from "../base/recent.ts";
 import { sleep } from "../base/waits.ts";
 
 /** The most clients that are remembered. Beyond that, the one that has been silent for longest is forgotten. */
@@ -27,19 +28,17 @@ interface Poller {
 
 /** The pollers of one election. */
 export class Pollers {
-  readonly #pollers = new Map<string, Poller>();
+  readonly #pollers = new Recent<Poller>(MAX_POLLERS);
   /** Aborts at the next poll, while `done` waits. */
   #polled: AbortController | undefined;
 
   /** Notes that `client` asks, and whether its answer says that this member leads. */
   note(client: string, mayWork: boolean): void {
     const askedAt = SYSTEM_CLOCK.now();
-    const last = this.#pollers.get(client);
+    const last = this.#pollers.peek(client);
     const longestPause = last === undefined ? 0 : Math.max(last.longestPause, askedAt - last.askedAt);
     const state = last === undefined ? "new" : last.mayWork || last.state === "worker" ? "worker" : "standby";
-    this.#pollers.delete(client);
     this.#pollers.set(client, { askedAt, longestPause, mayWork, state });
-    if (this.#pollers.size > MAX_POLLERS) this.#pollers.delete(this.#pollers.keys().next().value!);
     this.#polled?.abort();
   }
 

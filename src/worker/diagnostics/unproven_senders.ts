@@ -6,6 +6,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
+import { Recent } from "../../base/recent.ts";
 import type { Boot } from "../../core/message/message.ts";
 
 /** How long a sender has to complete its handshake, in multiples of `timeout`. */
@@ -14,7 +15,7 @@ const HANDSHAKE_TIMEOUTS = 2;
 /** The unlisted processes that have been greeted at another address than they send from. Times are monotonic ms. */
 export class UnprovenSenders {
   readonly #patience: number;
-  readonly #firstGreetedAt = new Map<Boot, number>();
+  readonly #firstGreetedAt = new Recent<number>(LIMITS.strangers);
 
   /** `timeout` is the member's timeout, in ms. */
   constructor(timeout: number) {
@@ -23,16 +24,14 @@ export class UnprovenSenders {
 
   /** Notes a greeting, and returns whether the process should have joined by now. */
   isOverdue(boot: Boot, now: number): boolean {
-    const times = this.#firstGreetedAt;
-    const first = times.get(boot);
+    const first = this.#firstGreetedAt.peek(boot);
     if (first !== undefined) return now - first >= this.#patience;
-    times.set(boot, now);
-    if (times.size > LIMITS.strangers) times.delete(times.keys().next().value!);
+    this.#firstGreetedAt.set(boot, now);
     return false;
   }
 
   has(boot: Boot): boolean {
-    return this.#firstGreetedAt.has(boot);
+    return this.#firstGreetedAt.peek(boot) !== undefined;
   }
 
   /** Forgets a process that has joined, so that a later handshake gets the full time again. */
