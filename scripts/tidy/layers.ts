@@ -4,6 +4,7 @@
  * @module
  */
 
+import { dirname } from "node:path/posix";
 import type { Facts, Import } from "./facts.ts";
 
 /** From first to last; a module imports from its own layer and those after it. */
@@ -146,18 +147,51 @@ export function cycles(files: readonly Facts[]): string[][] {
     file.imports.filter(({ kind }) => kind !== "dynamic").map(({ specifier }) => targetOf(file.path, specifier))
       .filter((target): target is string => target !== undefined),
   ]));
+  return cyclesIn(edges);
+}
+
+/** The trees in which folders form no cycle. Each subfolder counts by itself, and so does the top folder. */
+const ACYCLIC_TREES = ["src/cli/", "src/host/"];
+
+/** An import from one folder into another. */
+export interface Crossing {
+  readonly path: string;
+  readonly line: number;
+  readonly target: string;
+}
+
+/** Returns cycles between folders, each as one import for every step. Dynamic imports count too. */
+export function folderCycles(files: readonly Facts[]): Crossing[][] {
+  const crossings = new Map<string, Map<string, Crossing>>();
+  for (const { path, imports } of files) {
+    const tree = ACYCLIC_TREES.find((each) => path.startsWith(each));
+    if (tree === undefined) continue;
+    const from = dirname(path);
+    const byFolder = crossings.get(from) ?? new Map<string, Crossing>();
+    crossings.set(from, byFolder);
+    for (const { specifier, line } of imports) {
+      const target = targetOf(path, specifier);
+      if (target?.startsWith(tree) && dirname(target) !== from) byFolder.set(dirname(target), { path, line, target });
+    }
+  }
+  const edges = new Map([...crossings].map(([from, byFolder]) => [from, [...byFolder.keys()]]));
+  return cyclesIn(edges).map((folders) => folders.slice(1).map((to, step) => crossings.get(folders[step]!)!.get(to)!));
+}
+
+/** Each cycle ends with the node that it begins with. */
+function cyclesIn(edges: ReadonlyMap<string, readonly string[]>): string[][] {
   const done = new Set<string>();
   const found: string[][] = [];
-  const walk = (path: string, trail: string[]): void => {
-    const start = trail.indexOf(path);
+  const walk = (node: string, trail: string[]): void => {
+    const start = trail.indexOf(node);
     if (start !== -1) {
-      found.push([...trail.slice(start), path]);
+      found.push([...trail.slice(start), node]);
       return;
     }
-    if (done.has(path)) return;
-    for (const target of edges.get(path) ?? []) walk(target, [...trail, path]);
-    done.add(path);
+    if (done.has(node)) return;
+    for (const target of edges.get(node) ?? []) walk(target, [...trail, node]);
+    done.add(node);
   };
-  for (const path of edges.keys()) walk(path, []);
+  for (const node of edges.keys()) walk(node, []);
   return found;
 }

@@ -117,6 +117,28 @@ Deno.test("tidy: cycles are found, and a dynamic import makes none", () => {
   );
 });
 
+for (const tree of ["src/cli", "src/host"]) {
+  Deno.test(`tidy: the folders of ${tree} form no cycle, even through different files`, () => {
+    const downwards = {
+      [`${tree}/a.ts`]: `import "./b.ts";\nimport "./one/a.ts";`,
+      [`${tree}/one/a.ts`]: `import "../two/inner/a.ts";`,
+      [`${tree}/two/inner/a.ts`]: `import "../a.ts";`,
+    };
+    assertEquals(found(downwards), []);
+    const backwards = [
+      ["one/b.ts", `import "../b.ts";`, "a.ts:2"],
+      ["one/b.ts", `import type { B } from "../b.ts";`, "a.ts:2"],
+      ["one/b.ts", `() => import("../b.ts");`, "a.ts:2"],
+      ["two/b.ts", `import "../b.ts";`, "a.ts:2"],
+      ["two/b.ts", `import "../one/b.ts";`, "one/a.ts:1"],
+      ["two/b.ts", `import "./inner/b.ts";`, "two/inner/a.ts:1"],
+    ] as const;
+    for (const [path, text, start] of backwards) {
+      assertEquals(found({ ...downwards, [`${tree}/${path}`]: text }), [`folder-cycle ${tree}/${start}`], text);
+    }
+  });
+}
+
 Deno.test("tidy: time and randomness reach the core as data", () => {
   for (const impure of ["Date.now()", "new Date()", "performance.now()", "Math.random()", "setTimeout(f, 1)"]) {
     assertEquals(found({ "src/core/a.ts": `const f = () => {};\n${impure};` }), ["pure-core src/core/a.ts:2"], impure);
