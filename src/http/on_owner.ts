@@ -10,7 +10,6 @@ import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { partOf } from "../host/door.ts";
 import type { GatedShards } from "../host/http/gated_shards.ts";
-import { type GatedShards, shardsOf } from "../host/http/gated_shards.ts";
 import { routedHandler } from "./fetch_handler.ts";
 import type { ShardRequest } from "./lead_of.ts";
 import { type LeaderMiddleware, routedMiddleware } from "./node_middleware.ts";
