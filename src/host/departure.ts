@@ -158,9 +158,9 @@ function beginRecording(member: ClosableMember, witness: Witness, onFailure: () 
   void member.end({ graceful: true });
   const handles = member.handles();
   for (const { view } of handles) view.silence(true);
-  const writes = handles.map((handle) => handle.lastWrite(witness));
+  const writes = handles.map(({ runs }) => runs?.lastWrite(witness));
   // Whether every running job has a last write. A job with a `store` of its own has none.
-  const coversRuns = handles.every((handle, index) => writes[index] !== undefined || !handle.isRunWorking());
+  const coversRuns = handles.every(({ runs }, index) => writes[index] !== undefined || !runs?.isWorking());
   const mayLeave = new Latch();
   const mayExit = new Latch();
   const recorded = new Latch();

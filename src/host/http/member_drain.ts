@@ -74,7 +74,7 @@ export class MemberDrain {
     this.review();
     for (const handle of this.member.handles()) {
       const moves = this.givesWay && handle.election !== undefined && handle.token !== null;
-      if (moves || handle.isRunLive()) void handle.giveAway({ aside: 0 });
+      if (moves || handle.runs?.isLive()) void handle.giveAway({ aside: 0 });
     }
   }
 
