@@ -45,7 +45,7 @@ export interface GatedElection extends RoutingScope, Pick<Office, "token" | "rem
   /** Returns the token if a request may begin under it now, otherwise `null`. */
   settledToken(): number | null;
   /** Whether the leader has work, which may save what the requests change. */
-  hasWork(): boolean;
+  maySave(): boolean;
   isHandingOver(): boolean;
   /** Returns the known leader, unless that is this member. */
   leadingPeer(): LeaderInfo | null;

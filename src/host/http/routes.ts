@@ -88,7 +88,7 @@ export class Routes {
         const token = handle.work.settledToken();
         return shard === undefined || shard.started?.token === token ? token : null;
       },
-      hasWork: () => handle.work.maySave,
+      maySave: () => handle.work.maySave,
       isHandingOver: () => handle.isHandingOver,
       isOver: () => over.aborted || handle.hasWithdrawn,
       leadingPeer: () => handle.hasWithdrawn ? null : roster.leadingPeer(handle.election),
