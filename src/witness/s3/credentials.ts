@@ -21,7 +21,7 @@ const MIN_VALIDITY = 60_000;
  * The ms after which another fetch may begin beside one that has not ended. No call's deadline ends a renewal in the
  * background. The earlier fetch still counts if it answers, because its issuer may only be slow.
  */
-const FETCH_PATIENCE = 30_000;
+const MAX_FETCH_WAIT = 30_000;
 
 /** The part of the SDK's credentials that the cache reads. */
 export interface Credentials {
@@ -87,7 +87,7 @@ export class CredentialCache {
   }
 
   #renew(): void {
-    if (this.#fetching !== undefined && Date.now() < this.#fetchingSince + FETCH_PATIENCE) return;
+    if (this.#fetching !== undefined && Date.now() < this.#fetchingSince + MAX_FETCH_WAIT) return;
     const fetching: Promise<void> = this.#fetch().finally(() => {
       if (this.#fetching === fetching) this.#fetching = undefined;
       this.#renewAt = Math.max(this.#renewAt, Date.now() + Math.min(RENEWAL_GAP, this.#timeLeft() / 2));

@@ -14,18 +14,18 @@ const HANDSHAKE_TIMEOUTS = 2;
 
 /** The unlisted processes that have been greeted at another address than they send from. Times are monotonic ms. */
 export class UnprovenSenders {
-  readonly #patience: number;
+  readonly #handshakeTime: number;
   readonly #firstGreetedAt = new Recent<number>(LIMITS.strangers);
 
   /** `timeout` is the member's timeout, in ms. */
   constructor(timeout: number) {
-    this.#patience = HANDSHAKE_TIMEOUTS * timeout;
+    this.#handshakeTime = HANDSHAKE_TIMEOUTS * timeout;
   }
 
   /** Notes a greeting, and returns whether the process should have joined by now. */
   isOverdue(boot: Boot, now: number): boolean {
     const first = this.#firstGreetedAt.peek(boot);
-    if (first !== undefined) return now - first >= this.#patience;
+    if (first !== undefined) return now - first >= this.#handshakeTime;
     this.#firstGreetedAt.set(boot, now);
     return false;
   }

@@ -43,8 +43,8 @@ export function startCourier(entry: string, options: CourierOptions): void {
 }
 
 /** Once the process group is empty, kills the rest of the command and sends the leave. Gives up with the lease. */
-export async function runCourier({ group, processes = [], patience, leave }: CourierOptions): Promise<void> {
-  const deadline = performance.now() + patience;
+export async function runCourier({ group, processes = [], remaining, leave }: CourierOptions): Promise<void> {
+  const deadline = performance.now() + remaining;
   while (!isEmpty(group)) {
     if (performance.now() >= deadline) return;
     await sleep(POLL_PERIOD);

@@ -222,12 +222,12 @@ class Guard {
   #abandon(): void {
     if (this.#orphaned) return;
     this.#orphaned = true;
-    const patience = this.#left();
+    const remaining = this.#left();
     // The courier process tells the peers once the command is dead, so that they need not wait for the lease. It is
     // left out if the lease is nearly over, because starting a process takes time and must not delay the kill.
-    if (this.#leave.length > 0 && patience > 2 * this.#assignment.timing.margin) {
+    if (this.#leave.length > 0 && remaining > 2 * this.#assignment.timing.margin) {
       const processes = this.#tree.walk().filter(({ group }) => group !== process.pid);
-      startCourier(import.meta.url, { group: process.pid, processes, patience, leave: this.#leave });
+      startCourier(import.meta.url, { group: process.pid, processes, remaining, leave: this.#leave });
     }
     if (this.#child?.pid === undefined || this.#drained) this.#kill();
     this.#terminate();

@@ -90,6 +90,6 @@ export interface CourierOptions {
   /** The command's processes outside that group. */
   readonly processes?: readonly ProcessId[];
   /** The time until the lease expires anyway, in ms. */
-  readonly patience: number;
+  readonly remaining: number;
   readonly leave: PreparedLeave;
 }

@@ -14,8 +14,8 @@ Deno.test(skipIf(LACKS.processGroups, "the courier sends nothing while a process
   const address = `127.0.0.1:${peer.address().port}`;
   const command = spawn("sleep", ["60"], { detached: true, stdio: "ignore" });
   const exited = once(command, "exit");
-  const deliver = (text: string, patience: number) =>
-    runCourier({ group: command.pid!, patience, leave: [{ address, base64: btoa(text) }] });
+  const deliver = (text: string, remaining: number) =>
+    runCourier({ group: command.pid!, remaining, leave: [{ address, base64: btoa(text) }] });
   try {
     await deliver("too early", 50);
     const waiting = deliver("in time", 30_000);
