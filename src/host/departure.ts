@@ -85,7 +85,7 @@ function closeOnSignals(member: ClosableMember, { signals, yieldsSignals, witnes
       if (isInsistent && member.over.aborted) watch.stop();
       else void member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent), cause: name });
     },
-    // Not `isBusy`, which includes work that a further signal cannot abandon.
+    // Only what a close waits for counts. `isBusy` would include work that is abandoned.
     isWorking: () => !isYielding() && !member.over.aborted && member.handles().some(({ running }) => running.isRunning),
     onUnseenListener: (name) => member.log("warn", "configuration", `${name} ${ENDS_IN_DENO}`),
   });
