@@ -74,7 +74,7 @@ export interface DiscoveryContext {
    */
   readonly onStale?: (isStale: boolean) => void;
   /** How long a newly listed member may take to respond, in ms. */
-  readonly patience?: number;
+  readonly responseTime?: number;
   /** The number of voters according to the member's options. */
   readonly clusterSize?: number;
 }

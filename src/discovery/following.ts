@@ -47,7 +47,7 @@ export class Following {
     const { signal } = this.#stop;
     if (signal.aborted) return;
     const { settings: { clusterSize, timeout }, ...followers } = this.#followers;
-    const patience = RESPONSE_TIMEOUTS * timeout;
+    const responseTime = RESPONSE_TIMEOUTS * timeout;
     const onVoters = (found: Voters): void => {
       this.#peers = found.addresses.length === 0 ? null : found.addresses.filter((address) => address !== source);
       this.#isUnlisted = found.unlisted === true;
@@ -55,7 +55,7 @@ export class Following {
       this.#warnOfTwoVoters(found);
       followers.onVoters(found);
     };
-    void followDiscovery(this.#discovery, { ...followers, onVoters, clusterSize, patience, source, signal });
+    void followDiscovery(this.#discovery, { ...followers, onVoters, clusterSize, responseTime, source, signal });
   }
 
   /**

@@ -29,7 +29,7 @@ export interface StaticPeersOptions {
 }
 
 /**
- * How long one of a name's addresses has to respond before the next is tried, in ms, unless the context has `patience`.
+ * How long one of a name's addresses has to respond before the next is tried, in ms, unless the context has `responseTime`.
  */
 const FIRST_SIGN = 2000;
 /** How many times a name's addresses are checked for a live member within the time that one address has to respond. */
@@ -165,11 +165,11 @@ interface Following {
 }
 
 function peerContextOf(
-  { source, logger, isAlive, patience = FIRST_SIGN }: DiscoveryContext,
+  { source, logger, isAlive, responseTime = FIRST_SIGN }: DiscoveryContext,
   local: ReadonlySet<string>,
 ): PeerContext {
   // Without liveness information, keep the first address.
-  return { source, logger, local, isAlive: isAlive ?? ((): boolean => true), responseTime: patience };
+  return { source, logger, local, isAlive: isAlive ?? ((): boolean => true), responseTime };
 }
 
 /** Notifies the iteration of changes since its last update. */

@@ -272,7 +272,7 @@ Deno.test("the responding address is chosen, and kept while it responds", async 
   const names = new Names();
   names.records.set("web-1", ["10.1.0.8", "10.2.0.8", "10.3.0.8"]);
   const alive = new Set<string>();
-  const context = { isAlive: (address: string): boolean => alive.has(address), patience: 40 };
+  const context = { isAlive: (address: string): boolean => alive.has(address), responseTime: 40 };
   await using watched = watch(new StaticPeers(["web-1:1"], { resolve: names.resolve, ...QUICK }), SOURCE, context);
   await watched.next();
   const isAt = (address: string) => (peers: readonly string[]): boolean => peers.includes(address);
@@ -295,7 +295,7 @@ Deno.test("the responding address is chosen, and kept while it responds", async 
 Deno.test("a peer with one address keeps it, even if it does not respond", async () => {
   const names = new Names();
   names.records.set("web-1", ["10.1.0.8"]);
-  const context = { isAlive: (): boolean => false, patience: 8 };
+  const context = { isAlive: (): boolean => false, responseTime: 8 };
   await using watched = watch(new StaticPeers(["web-1:1"], { resolve: names.resolve, ...QUICK }), SOURCE, context);
   await watched.next();
   assertEquals(await watched.next(), { peers: ["10.1.0.8:1"], clusterSize: 2 });

@@ -19,7 +19,7 @@ export interface DrainedHandle {
   readonly token: number | null;
   readonly hasHandOver: boolean;
   readonly routes: { readonly usedGate: RequestGate | undefined };
-  isRunLive(): boolean;
+  readonly runs: { isLive(): boolean } | undefined;
   giveAway(resignation: Resignation): Promise<void>;
   reviewLastResort(): void;
 }

@@ -96,6 +96,6 @@ Deno.test("a fencing sets its own deadline, as a Lease does by its patience", as
   const [member] = network.cluster(1, { fencing: { mint, mintTimeout: 9000 } });
   await network.until(() => member.isLeader(), { within: 10 * TIMEOUT });
   assertThrows(() => network.cluster(1, { fencing: { mint, mintTimeout: "9s" } }), TypeError, "fencing.mintTimeout");
-  const lease = kubernetesLease({ name: "a", namespace: "a", server: "https://127.0.0.1:1", patience: 90_000 });
+  const lease = kubernetesLease({ name: "a", namespace: "a", server: "https://127.0.0.1:1", timeLimit: 90_000 });
   assertGreater(lease.mintTimeout, 90_000);
 });

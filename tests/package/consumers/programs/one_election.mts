@@ -214,7 +214,7 @@ assert.equal(joining.secret, undefined);
 const including: Including = "ready";
 const service: ServicePeersOptions = { ...api, service: "app", namespace: "shop", port: 7, including, retry: 1000 };
 for (const each of [kubernetesPeers, endpointsPeers]) assert.equal(typeof each(service).watch, "function");
-const lease: KubernetesLeaseOptions = { ...api, name: "app", namespace: "shop", patience: 1000 };
+const lease: KubernetesLeaseOptions = { ...api, name: "app", namespace: "shop", timeLimit: 1000 };
 assert.equal(typeof kubernetesLease(lease).mint, "function");
 
 assert.equal(await main(["--version"]), 0);

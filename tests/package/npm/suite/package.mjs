@@ -52,7 +52,7 @@ describe("package", () => {
     for (const each of [kubernetes, kubernetesPeers, dnsPeers]) assert.equal(typeof each, "function");
     assert.throws(() => kubernetes({ environment: {} }), /POD_NAME/);
     const account = { server: "https://127.0.0.1:1", serviceAccount: join(root, "no_such_folder") };
-    const lease = kubernetesLease({ name: "app", namespace: "default", patience: 60_000, ...account });
+    const lease = kubernetesLease({ name: "app", namespace: "default", timeLimit: 60_000, ...account });
     await assert.rejects(lease.mint({ term: 1, id: "a", signal: new AbortController().signal }), DiscoveryError);
   });
 
