@@ -39,4 +39,5 @@ if (!existsSync(installed)) {
   }
   unlock();
 }
+process.env.ONE_MACHINE = "true"; // lets an example use local() if it has no database and is not in a pod
 await run(name === "postgres" && !process.env.DATABASE_URL ? "docker compose up" : "npm start", name);

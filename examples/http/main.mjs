@@ -8,11 +8,14 @@ import { drain, leaderMiddleware, leadOf } from "@polis/democracy/http";
 import { kubernetes } from "@polis/democracy/kubernetes";
 import { local } from "@polis/democracy/witness";
 
-const { KUBERNETES_SERVICE_HOST: inPod, POD_IP: ip = "127.0.0.1", PORT = 8080 } = process.env;
+const { KUBERNETES_SERVICE_HOST: inPod, POD_IP: ip = "127.0.0.1", PORT = 8080, ONE_MACHINE } = process.env;
+if (!inPod && ONE_MACHINE !== "true") {
+  throw new Error("This is not a Kubernetes pod. To elect within one machine or container, set ONE_MACHINE=true");
+}
 const url = `http://${isIPv6(ip) ? `[${ip}]` : ip}:${PORT}`;
 
 const democracy = new Democracy({
-  ...(inPod ? kubernetes() : local("orders")), // local() elects within one machine or container
+  ...(inPod ? kubernetes() : local("orders")),
   metadata: { url }, // followers forward to the leader's url
 });
 democracy.on("elected", () => console.log(`${url} leads`));

@@ -13,8 +13,8 @@ export async function join(): Promise<void> {
     former = globalThis.democracy; // the member from before an edit, or from another edit during the wait
     await former?.close();
   }
-  const democracy = globalThis.democracy = new Democracy(options);
   try {
+    const democracy = globalThis.democracy = new Democracy(options());
     await democracy.ready;
     democracy.on("error", fail); // the member has failed for good, and runs no more jobs
     await runOnce(democracy, "migration-1", () => console.log("Migrating"));
@@ -22,7 +22,7 @@ export async function join(): Promise<void> {
   } catch (error) {
     if (!(error instanceof ClosedError)) fail(error); // after a throw, Next.js would keep running
     if (process.env.NODE_ENV === "development") return; // an edit has replaced the member
-    await democracy.close();
+    await globalThis.democracy?.close();
     process.exit(); // a signal came before the migration was done, so answer no request
   }
 }

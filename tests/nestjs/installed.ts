@@ -8,7 +8,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ChildProcess } from "node:child_process";
 import { docBlock } from "../doc_pages.ts";
 import { copyExample } from "../examples.ts";
-import { assertExitsOnFailure } from "../package/recipes/failure.ts";
+import { assertExitsOnFailure, assertRefusesLocal } from "../package/recipes/failure.ts";
 import { Project } from "../package/recipes/project.ts";
 import { QUICK } from "../support/harness/members.ts";
 import { assertHandsOver } from "../package/recipes/shutdown.ts";
@@ -148,6 +148,8 @@ export function testInstalled(major: number, type: "commonjs" | "module"): void 
     });
 
     await test.step("it exits with 1 when its member fails", () => assertExitsOnFailure(project, "dist/main.js"));
+
+    await test.step("it exits with 1 without a store", () => assertRefusesLocal(project, ["node", "dist/main.js"]));
 
     await test.step("it also ends without enableShutdownHooks()", async () => {
       project.edit("dist/main.js", "app.enableShutdownHooks();", "");

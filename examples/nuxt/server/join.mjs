@@ -10,7 +10,7 @@ export async function join() {
     former = globalThis.democracy; // the member from before an edit, or from another edit during the wait
     await former?.close();
   }
-  const democracy = globalThis.democracy = new Democracy(options);
+  const democracy = globalThis.democracy = new Democracy(options());
   await democracy.ready;
   democracy.on("error", (error) => {
     console.error(error);

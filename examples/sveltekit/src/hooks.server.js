@@ -12,7 +12,7 @@ export async function init() {
     former = globalThis.democracy; // the member from before an edit, or from another edit during the wait
     await former?.close();
   }
-  const democracy = globalThis.democracy = new Democracy(options);
+  const democracy = globalThis.democracy = new Democracy(options());
   try {
     await democracy.ready;
     democracy.on("error", (error) => {

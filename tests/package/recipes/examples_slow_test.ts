@@ -1,13 +1,13 @@
 /** The split into web and worker processes, the small programs with jobs, and the Compose file. */
 
-import { assert } from "@std/assert";
+import { assert, assertRejects } from "@std/assert";
 import { docBlock } from "../../doc_pages.ts";
 import { copyExample } from "../../examples.ts";
 import { mustRun, ROOT } from "../../../scripts/base/process.ts";
 import { freePort } from "../../support/harness/servers.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { toolTest } from "../../tools.ts";
-import { assertExitsOnFailure } from "./failure.ts";
+import { assertExitsOnFailure, assertRefusesLocal } from "./failure.ts";
 import { Project, withPattern } from "./project.ts";
 
 Deno.test("examples/web-and-worker: each worker leads, despite an earlier web process and a bad message", async () => {
@@ -31,6 +31,21 @@ Deno.test("examples/web-and-worker: each worker leads, despite an earlier web pr
   }
   Deno.kill(web.pid, "SIGTERM");
   await project.until("the web process exits by itself", () => web.exitCode === 0);
+});
+
+Deno.test("without DATABASE_URL, an example uses local() only if it is told to", async () => {
+  await using project = new Project();
+  for (const name of ["web-and-worker", "deno"]) copyExample(name, project.folder);
+  await project.install([]);
+  const deno = [Deno.execPath(), "run", "-A", "--node-modules-dir=manual", "service.ts"];
+  for (const command of [["node", "web.mjs"], ["node", "worker.mjs"], deno]) await assertRefusesLocal(project, command);
+});
+
+Deno.test("the documented store of rooms does not fall back to localhost", async () => {
+  await using project = new Project();
+  await project.install(["pg@^8"]);
+  project.add(await docBlock("js", "// rooms_store.mjs"));
+  await assertRejects(() => project.node("rooms_store.mjs"), Error, "Error: DATABASE_URL is not set");
 });
 
 Deno.test("the small programs with jobs exit with 1 when their member fails", async () => {

@@ -9,7 +9,7 @@ import { ROOT } from "../../../scripts/base/process.ts";
 import { freePort, missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";
-import { assertExitsOnFailure } from "./failure.ts";
+import { assertExitsOnFailure, assertRefusesLocal } from "./failure.ts";
 import { Project } from "./project.ts";
 import { assertHandsOver, holdReport, terminateInReport } from "./shutdown.ts";
 
@@ -87,7 +87,7 @@ async function assertReplacesMember(project, framework) {
 }
 
 async function assertBuilds(project, { flags }) {
-  const build = project.start(["npm", "run", "--quiet", "build", "--", ...flags]);
+  const build = project.start(["npm", "run", "--quiet", "build", "--", ...flags], { ONE_MACHINE: "" });
   const hasMember = () => existsSync(`${project.folder}/.local/state/democracy`);
   await project.until("the build ends", () => build.exitCode !== null || hasMember(), 900_000);
   assertEquals([build.exitCode, hasMember()], [0, false], project.output);
@@ -183,6 +183,7 @@ for (const framework of FRAMEWORKS) {
     project.write(job, REPORT);
     await scene("edits leave one member and one schedule", name === "next" ? assertKeepsMember : assertReplacesMember);
     if (!await scene("the build starts no member", assertBuilds)) return;
+    await scene("it exits with 1 without a store", () => assertRefusesLocal(project, ["node", `${output}/${entry}`]));
     await scene("two servers have a member each, and hand over after a running job", assertTakesTurns);
     await scene("it exits with 1 when its member fails", () => assertExitsOnFailure(project, `${output}/${entry}`));
     await scene("it exits with 1 when its migration fails", assertExitsUnmigrated);

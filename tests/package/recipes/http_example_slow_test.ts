@@ -6,7 +6,7 @@ import { copyExample, readExample } from "../../examples.ts";
 import { capture, LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
 import { eventually } from "../../kubernetes/cluster/eventually.ts";
 import { freePort } from "../../support/harness/servers.ts";
-import { assertExitsOnFailure } from "./failure.ts";
+import { assertExitsOnFailure, assertRefusesLocal } from "./failure.ts";
 import { Project } from "./project.ts";
 
 // These tests may themselves run in a pod.
@@ -84,6 +84,9 @@ Deno.test("examples/http in two terminals", async (t) => {
   });
 
   await t.step("Ctrl-C ends the last replica", second.interrupt);
+  await t.step("outside a pod, it uses local() only if it is told to", async () => {
+    await assertRefusesLocal(project, ["node", "main.mjs"], "This is not a Kubernetes pod");
+  });
   await t.step("a failed member ends the process", async () => {
     await assertExitsOnFailure(project, "main.mjs", () => project.output.includes("Listening on"));
   });

@@ -48,6 +48,7 @@ export class Project implements AsyncDisposable {
     STEPS: `${this.folder}/steps.log`,
     NODE_OPTIONS: `--require ${JSON.stringify(`${ROOT}/tests/package/recipes/offline.cjs`)}`,
     DATABASE_URL: "",
+    ONE_MACHINE: "true",
     npm_config_update_notifier: "false",
     NUXT_TELEMETRY_DISABLED: "1",
     NEXT_TELEMETRY_DISABLED: "1",

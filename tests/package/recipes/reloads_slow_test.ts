@@ -13,7 +13,7 @@ const HOOKS = [
 
 const OPTIONS = `
 import { local } from "@polis/democracy/witness";
-export const options = local("edits");`;
+export const options = () => local("edits");`;
 
 /** Each call of the hook stands for an edit. The last three come while the first member's job is still running. */
 const server = (name, mayReject) => `

@@ -34,6 +34,7 @@ Deno.test(skipIf(await missingServer("postgres"), "one command starts an example
       await t.step(`${name} on ${store}`, async () => {
         const child = project.start(["node", `${clone.cwd}/examples/start.mjs`, name], {
           DATABASE_URL: store === "postgres" ? postgres.url : "",
+          ONE_MACHINE: "",
           DEMOCRACY_SOURCE: "127.0.0.1:0",
           HOST: "127.0.0.1",
           PORT: `${await freePort()}`,
