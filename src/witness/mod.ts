@@ -7,9 +7,8 @@
  * import { Democracy } from "@polis/democracy";
  * import { local, postgres } from "@polis/democracy/witness";
  *
- * function join(url?: string): Democracy {
- *   return new Democracy(url === undefined ? local("billing") : { cluster: "billing", witness: postgres(url) });
- * }
+ * const joinOnOneMachine = () => new Democracy(local("billing"));
+ * const joinFleet = (url: string) => new Democracy({ cluster: "billing", witness: postgres(url) });
  * ```
  *
  * @module
