@@ -23,6 +23,9 @@ function nameOf(entry: Entry): string | undefined {
   return ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText();
 }
 
+/** Matches the forms that name nothing to follow: `export *`, `import * as`, a default import, and `import("./…")`. */
+const UNFOLLOWED = /^(?:export (?:type )?\*|import (?!(?:type )?\{|"))[^;]*"\.|^(?![ \t]*\/?\*).*\bimport\("\./m;
+
 /** The declarations of one module, and which of them the public API needs. */
 class Module {
   readonly source: ts.SourceFile;
@@ -31,6 +34,8 @@ class Module {
 
   constructor(path: string) {
     this.source = ts.createSourceFile(path, Deno.readTextFileSync(path), ts.ScriptTarget.Latest, true);
+    const [form] = UNFOLLOWED.exec(this.source.text) ?? [];
+    if (form !== undefined) throw new Error(`Cannot cut ${path} down: import and export by name, not as in ${form}`);
     this.entries = this.source.statements.flatMap<Entry>((statement) => listOf(statement) ?? statement);
   }
 
@@ -50,7 +55,10 @@ class Module {
   }
 }
 
-/** Rewrites the `.d.ts` files that these entry points need, so that they declare and import nothing else. */
+/**
+ * Rewrites the `.d.ts` files that these entry points need, so that they declare and import nothing else. Throws if one
+ * of them refers to another module without naming what it takes.
+ */
 export function keepPublicDeclarations(entryPoints: readonly string[]): void {
   const modules = new Map<string, Module>();
   const moduleAt = (path: string): Module => modules.getOrInsertComputed(path, () => new Module(path));

@@ -1,5 +1,5 @@
 // dnt needs JSR. It has TypeScript's compiler write the declarations, so these tests call that compiler themselves.
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import ts from "typescript";
@@ -39,6 +39,22 @@ export declare function hidden(socket: Socket): Unit;`,
     [files.mod, `import type { Count as Size } from "./size.js";\n${kept}`, "export type Count = number;"]
       .map((text) => `${text}\nexport {};\n`),
   );
+});
+
+Deno.test("a reference that cannot be followed by name fails the build", () => {
+  using folder = temporaryFolder();
+  const forms = [
+    "export *",
+    "export type * as b",
+    "import type * as b",
+    "import B",
+    "import type B",
+    "import B, { C }",
+  ];
+  for (const text of [...forms.map((form) => `${form} from "./b.js";`), 'export type A = import("./b.js").B;']) {
+    write(`${folder.cwd}/mod.d.ts`, text);
+    assertThrows(() => keepPublicDeclarations([`${folder.cwd}/mod.d.ts`]), Error, "import and export by name", text);
+  }
 });
 
 Deno.test("the library's public declarations are complete without its internals and without Node's types", async () => {
