@@ -59,7 +59,7 @@ export function onOwner<Given extends Request, Chosen extends unknown[], Rest ex
 
 /**
  * Creates middleware for Express or `node:http` that works as {@linkcode onOwner} does. The handlers after it run on
- * the owner of the request's shard. Put it before any body parser.
+ * the owner of the request's shard, which `leadOf<Shard>(request)` returns. Put it before any body parser.
  *
  * A request counts as running until its handler calls `response.end()`. If the client disconnects first, the request
  * counts for at most `patience` longer.
