@@ -37,7 +37,7 @@ Deno.test("without DATABASE_URL, an example uses local() only if it is told to",
   await using project = new Project();
   for (const name of ["web-and-worker", "deno"]) copyExample(name, project.folder);
   await project.install([]);
-  const deno = [Deno.execPath(), "run", "-A", "--node-modules-dir=manual", "service.ts"];
+  const deno = [Deno.execPath(), "run", "--quiet", "-A", "--node-modules-dir=manual", "service.ts"];
   for (const command of [["node", "web.mjs"], ["node", "worker.mjs"], deno]) await assertRefusesLocal(project, command);
 });
 
