@@ -21,8 +21,8 @@ interface Scene {
 
 const CANDIDATES = 5;
 
-function task(serviceAccount: string, port: number, patience = 20_000) {
-  return { do: "lease", options: { name: "app", server: `https://127.0.0.1:${port}`, serviceAccount, patience } };
+function task(serviceAccount: string, port: number, timeLimit = 20_000) {
+  return { do: "lease", options: { name: "app", server: `https://127.0.0.1:${port}`, serviceAccount, timeLimit } };
 }
 
 async function leaseOf(
