@@ -15,7 +15,7 @@ import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/fig
 import { benchFootprint } from "./bench/cost/footprint.ts";
 import { benchKubernetes } from "./bench/kubernetes/kubernetes.ts";
 import { LONE } from "./bench/latency/lone.ts";
-import { median, percentile } from "../tests/support/harness/statistics.ts";
+import { median, percentile } from "../support/harness/statistics.ts";
 import { benchPeers } from "./bench/peers/peers.ts";
 import { benchRecovery } from "./bench/recovery/recovery.ts";
 import { REQUESTS } from "./bench/requests/requests.ts";
@@ -23,9 +23,9 @@ import { benchSchedules } from "./bench/schedules/schedules.ts";
 import { STATE } from "./bench/latency/state.ts";
 import { STORE_RETURN } from "./bench/latency/store_return.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
-import { SMOKE_HELP, SMOKE_NOTICE } from "../tests/support/harness/smoke.ts";
-import { table } from "../tests/support/harness/table.ts";
-import { Arguments, readWanted } from "./base/wanted.ts";
+import { SMOKE_HELP, SMOKE_NOTICE } from "../support/harness/smoke.ts";
+import { table } from "../support/harness/table.ts";
+import { Arguments, readWanted } from "../support/base/wanted.ts";
 
 /** These need much time or quiet, so they run only if `--only` names them. */
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT, STORE_RETURN, ...REQUESTS];

@@ -6,7 +6,7 @@
 
 import { cpSync } from "node:fs";
 import config from "../deno.json" with { type: "json" };
-import { ROOT, show } from "./base/process.ts";
+import { ROOT, show } from "../support/base/process.ts";
 import { modulesIn } from "./test/groups.ts";
 
 /** A method's last overload with its docstring, if the implementation follows. */

@@ -6,7 +6,7 @@
  */
 
 import { build, stop } from "esbuild";
-import { ROOT } from "./base/process.ts";
+import { ROOT } from "../support/base/process.ts";
 
 const PAGE = `${ROOT}/src/ui/page`;
 const ENTRY = "start.ts";

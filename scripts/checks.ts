@@ -4,17 +4,17 @@
  * @module
  */
 
-import { type Job, runJobs } from "../tests/support/harness/lanes.ts";
-import { capture, NPM_IMPORTS } from "./base/process.ts";
+import { type Job, runJobs } from "../support/harness/lanes.ts";
+import { capture, NPM_IMPORTS } from "../support/base/process.ts";
 import config from "../deno.json" with { type: "json" };
-import { packingDeno } from "./npm/runtimes.ts";
+import { packingDeno } from "../support/base/runtimes.ts";
 import { groupOf, testFiles } from "./test/groups.ts";
 import { denoTest, runFiles } from "./test/run_files.ts";
 import { conclude, type Result } from "./test/tally.ts";
 import { runTestProcess } from "./test/test_process.ts";
 
 /** What the type checker reads. Of the tests, it reads only their support and those that test a type. */
-const TYPED = ["mod.ts", "src", "scripts", "tests/support", "tests/wire/fields_test.ts"];
+const TYPED = ["mod.ts", "src", "scripts", "support", "tests/wire/fields_test.ts"];
 
 /** A Deno command that passes or fails as a whole. */
 function deno(name: string, ...args: string[]): Job<Result> {

@@ -6,13 +6,13 @@
  */
 
 import { type Act, acts, type Outcome } from "./demo/acts.ts";
-import { Cluster } from "../tests/support/harness/cluster.ts";
+import { Cluster } from "../support/harness/cluster.ts";
 import { Screen, STDOUT } from "./demo/screen.ts";
 import { Stage } from "./demo/stage.ts";
-import { table } from "../tests/support/harness/table.ts";
+import { table } from "../support/harness/table.ts";
 import { startPageDemo } from "./demo/ui.ts";
-import { DEFAULT_PORT } from "../tests/support/harness/serve_page.ts";
-import { Arguments, PORTS, readWanted } from "./base/wanted.ts";
+import { DEFAULT_PORT } from "../support/harness/serve_page.ts";
+import { Arguments, PORTS, readWanted } from "../support/base/wanted.ts";
 
 const USAGE = `Usage: deno task demo [--nodes N] [--ui [--port P]]
 

@@ -9,14 +9,15 @@
 import { resolve } from "node:path";
 import { outdatedFiles } from "./build_manifest.ts";
 import { buildNpm } from "./build_npm.ts";
-import { capture, ROOT } from "./base/process.ts";
+import { capture, ROOT } from "../support/base/process.ts";
 import { withDnt } from "./npm/dnt.ts";
-import { findRepository, readConfig } from "./npm/manifest.ts";
-import { NPM } from "./npm/runtimes.ts";
+import { readConfig } from "../support/base/config.ts";
+import { findRepository } from "./npm/manifest.ts";
+import { NPM } from "../support/base/runtimes.ts";
 import { type Candidate, obstaclesOf, whyNotPackage } from "./release/checks.ts";
 import { stageJsr } from "./release/jsr.ts";
 import { type Publication, publish, type Run, type Upload } from "./release/publish.ts";
-import { Arguments, readWanted } from "./base/wanted.ts";
+import { Arguments, readWanted } from "../support/base/wanted.ts";
 
 const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3] [--tarball FILE]";
 

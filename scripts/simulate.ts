@@ -4,24 +4,17 @@
  * @module
  */
 
-import { walkPlanOf } from "../tests/support/simulate/explore/walk_plan.ts";
-import { reportFleet } from "../tests/support/simulate/fleet/report.ts";
-import { hasJobs, jobPlanOf } from "../tests/support/simulate/jobs/plan.ts";
-import { simulateScale } from "../tests/support/simulate/scale/scale.ts";
-import { planOf } from "../tests/support/simulate/faults/seed_plan.ts";
-import {
-  include,
-  noTotals,
-  outcomeOf,
-  replayCommand,
-  seedsFrom,
-  type Totals,
-} from "../tests/support/simulate/sweep.ts";
-import { recordSeed, serveStory } from "../tests/support/simulate/ui.ts";
-import { runWithWorkers } from "../tests/support/simulate/workers.ts";
-import type { WorldPlan } from "../tests/support/simulate/world/world_plan.ts";
-import { DEFAULT_PORT } from "../tests/support/harness/serve_page.ts";
-import { Arguments, PORTS, readWanted } from "./base/wanted.ts";
+import { walkPlanOf } from "../support/simulate/explore/walk_plan.ts";
+import { reportFleet } from "../support/simulate/fleet/report.ts";
+import { hasJobs, jobPlanOf } from "../support/simulate/jobs/plan.ts";
+import { simulateScale } from "../support/simulate/scale/scale.ts";
+import { planOf } from "../support/simulate/faults/seed_plan.ts";
+import { include, noTotals, outcomeOf, replayCommand, seedsFrom, type Totals } from "../support/simulate/sweep.ts";
+import { recordSeed, serveStory } from "../support/simulate/ui.ts";
+import { runWithWorkers } from "../support/simulate/workers.ts";
+import type { WorldPlan } from "../support/simulate/world/world_plan.ts";
+import { DEFAULT_PORT } from "../support/harness/serve_page.ts";
+import { Arguments, PORTS, readWanted } from "../support/base/wanted.ts";
 
 const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--workers W]
        deno task simulate [--explore] --seed S [--verbose]

@@ -9,7 +9,7 @@
 
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { ROOT } from "./base/process.ts";
+import { ROOT } from "../support/base/process.ts";
 import { lastFailed, saveFailed } from "./test/failed.ts";
 import { type Group, groupOf, isIn, partOf, PARTS, testFiles } from "./test/groups.ts";
 import { runFiles } from "./test/run_files.ts";

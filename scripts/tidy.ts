@@ -13,7 +13,7 @@ import { trespasses } from "./tidy/ownership.ts";
 
 const ROOT = new URL("../", import.meta.url);
 
-const PLACES = ["mod.ts", "src", "tests", "scripts"];
+const PLACES = ["mod.ts", "src", "tests", "scripts", "support"];
 
 async function* sourcesIn(path: string): AsyncGenerator<SourceText> {
   const url = new URL(path, ROOT);

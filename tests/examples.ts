@@ -5,8 +5,8 @@
  */
 
 import { cpSync } from "node:fs";
-import { docBlock } from "./doc_pages.ts";
-import { ROOT } from "../scripts/base/process.ts";
+import { docBlock } from "../support/harness/doc_pages.ts";
+import { ROOT } from "../support/base/process.ts";
 
 /** The text of a file in `examples/`. */
 export function readExample(path: string): string {

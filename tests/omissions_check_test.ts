@@ -5,7 +5,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import ts from "typescript";
-import { ROOT } from "../scripts/base/process.ts";
+import { ROOT } from "../support/base/process.ts";
 
 /**
  * An addition to the interface or constant `to` in `file`. `wanted` lists the files in which the compiler must report it as

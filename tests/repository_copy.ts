@@ -6,7 +6,7 @@
 
 import { cpSync } from "node:fs";
 import config from "../deno.json" with { type: "json" };
-import { ROOT } from "../scripts/base/process.ts";
+import { ROOT } from "../support/base/process.ts";
 
 /** A working directory that is removed on disposal. */
 export interface Folder extends Disposable {
@@ -25,6 +25,7 @@ export function repositoryCopy(): Folder {
   for (
     const path of new Set([
       ...config.publish.include.map((pattern) => pattern.split("/")[0]),
+      "support",
       "package.json",
       ".gitignore",
     ])

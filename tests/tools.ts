@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../scripts/base/process.ts";
+import { capture } from "../support/base/process.ts";
 
 /** An external program and the package that provides it. */
 export interface Tool {

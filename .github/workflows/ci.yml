@@ -40,7 +40,7 @@ jobs:
       job: ${{ matrix.job }}
       minutes: 60
 
-  # The tasks replace @std/assert with tests/assert.ts.
+  # The tasks replace @std/assert with support/assert.ts.
   std-assert:
     needs: checks
     runs-on: ubuntu-24.04

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { ROOT } from "../base/process.ts";
-import { DEFAULT_TIMING, type Timing } from "../../tests/support/harness/stand.ts";
+import { ROOT } from "../../support/base/process.ts";
+import { DEFAULT_TIMING, type Timing } from "../../support/harness/stand.ts";
 
 /** The ms until the runtime has compiled the code of an idle member. It uses several times the CPU before. */
 export const WARM_UP = 240_000;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { greatest, median, percentile } from "../../tests/support/harness/statistics.ts";
+import { greatest, median, percentile } from "../../support/harness/statistics.ts";
 import type { Effort } from "./effort.ts";
 
 /** One line of the table. */

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Cluster, ClusterRecord } from "../../tests/support/harness/cluster.ts";
-import { pause } from "../../tests/support/harness/stand.ts";
-import { sleep } from "../../tests/support/harness/waiting.ts";
-import type { MemberProcess } from "../../tests/support/harness/member_process.ts";
-import { LACKS } from "../../tests/support/harness/system.ts";
+import type { Cluster, ClusterRecord } from "../../support/harness/cluster.ts";
+import { pause } from "../../support/harness/stand.ts";
+import { sleep } from "../../support/harness/waiting.ts";
+import type { MemberProcess } from "../../support/harness/member_process.ts";
+import { LACKS } from "../../support/harness/system.ts";
 
 /** An assertion and its result. */
 export interface Check {

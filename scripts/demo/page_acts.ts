@@ -5,9 +5,9 @@
  */
 
 import type { MemberAction } from "../../src/ui/page/roster.ts";
-import type { Cluster } from "../../tests/support/harness/cluster.ts";
-import type { MemberProcess } from "../../tests/support/harness/member_process.ts";
-import { LACKS } from "../../tests/support/harness/system.ts";
+import type { Cluster } from "../../support/harness/cluster.ts";
+import type { MemberProcess } from "../../support/harness/member_process.ts";
+import { LACKS } from "../../support/harness/system.ts";
 
 /** How long the two buttons block the main thread, in ms: below and above `stallTimeout`. */
 export const BLOCKS = { block: 1500, hang: 5000 } as const;

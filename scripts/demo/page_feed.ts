@@ -5,8 +5,8 @@
  */
 
 import type { Change, Phase } from "../../src/ui/page/change.ts";
-import type { Condition } from "../../tests/support/harness/member_process.ts";
-import type { MemberStatus } from "../../tests/support/harness/protocol.ts";
+import type { Condition } from "../../support/harness/member_process.ts";
+import type { MemberStatus } from "../../support/harness/protocol.ts";
 
 const PHASES: Readonly<Record<Condition, Phase>> = {
   starting: "starting",

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Cluster } from "../../tests/support/harness/cluster.ts";
-import type { MemberProcess } from "../../tests/support/harness/member_process.ts";
+import type { Cluster } from "../../support/harness/cluster.ts";
+import type { MemberProcess } from "../../support/harness/member_process.ts";
 import type { Screen } from "./screen.ts";
-import { table } from "../../tests/support/harness/table.ts";
+import { table } from "../../support/harness/table.ts";
 
 /** Periodic redraw interval in ms. Changes also trigger a redraw. */
 const REFRESH = 100;

@@ -6,9 +6,9 @@
 
 import { Chronicle } from "../../src/ui/chronicle.ts";
 import type { Change } from "../../src/ui/page/change.ts";
-import { parting, Relay } from "../../tests/support/harness/relay.ts";
-import { servePage } from "../../tests/support/harness/serve_page.ts";
-import { Cluster, type ClusterSettings } from "../../tests/support/harness/cluster.ts";
+import { parting, Relay } from "../../support/harness/relay.ts";
+import { servePage } from "../../support/harness/serve_page.ts";
+import { Cluster, type ClusterSettings } from "../../support/harness/cluster.ts";
 import { isMemberAction, PageActs } from "./page_acts.ts";
 import { PageFeed } from "./page_feed.ts";
 

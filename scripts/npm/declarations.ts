@@ -5,7 +5,8 @@
  */
 
 import { dirname, posix } from "node:path";
-import { type Config, TYPES, typesOf } from "./manifest.ts";
+import type { Config } from "../../support/base/config.ts";
+import { TYPES, typesOf } from "./manifest.ts";
 
 /**
  * dnt marks a class that has private fields with `#private`, and `deno pack` does not. With the mark, no object of another

@@ -5,8 +5,9 @@
  */
 
 import { posix } from "node:path";
-import { ROOT } from "../base/process.ts";
-import { type Config, DEPENDENCIES, manifestOf, rangesOf } from "./manifest.ts";
+import { ROOT } from "../../support/base/process.ts";
+import type { Config } from "../../support/base/config.ts";
+import { DEPENDENCIES, manifestOf, rangesOf } from "./manifest.ts";
 import { installInlined, type Transform } from "./modules.ts";
 
 /** Returns dnt's build options. */

@@ -5,15 +5,9 @@
  * @module
  */
 
-import { readdir } from "node:fs/promises";
-import { dirname, posix, sep } from "node:path";
-import { capture, ROOT } from "../base/process.ts";
-
-/** The folder of the manual. Every Markdown file in it is a page. */
-export const MANUAL = "docs";
-
-/** The pages for contributors, which the manual links to. */
-export const GUIDES: readonly string[] = ["src/README.md", "tests/README.md"];
+import { dirname, posix } from "node:path";
+import { pagePaths } from "../../support/base/pages.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
 
 /** Other files that readers need. `publish.include` in `deno.json` lists them for JSR. */
 export const ATTACHMENTS: readonly string[] = [
@@ -25,13 +19,6 @@ export const ATTACHMENTS: readonly string[] = [
   "scripts/operations/democracy.rules.yaml",
   "scripts/operations/grafana.json",
 ];
-
-/** The paths of the README, the manual and the guides, relative to the root. */
-export async function pagePaths(): Promise<string[]> {
-  const names = await readdir(`${ROOT}/${MANUAL}`, { recursive: true });
-  const manual = names.map((name) => `${MANUAL}/${name.replaceAll(sep, "/")}`);
-  return ["README.md", ...manual.filter((path) => path.endsWith(".md")).sort(), ...GUIDES];
-}
 
 /** The paths of the pages and their attachments. */
 export async function documentPaths(): Promise<string[]> {

@@ -6,9 +6,10 @@
  * @module
  */
 
-import { mustRun, ROOT } from "../base/process.ts";
-import { type Config, INLINED, type Packages, rangesOf } from "./manifest.ts";
-import { NESTED, NPM, packingDeno } from "./runtimes.ts";
+import { mustRun, ROOT } from "../../support/base/process.ts";
+import type { Config } from "../../support/base/config.ts";
+import { INLINED, type Packages, rangesOf } from "./manifest.ts";
+import { NESTED, NPM, packingDeno } from "../../support/base/runtimes.ts";
 
 /** Where the modules are. The paths are absolute, and each folder but `packages` has the repository's layout. */
 export interface Modules {

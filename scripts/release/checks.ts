@@ -6,8 +6,9 @@
 
 import { basename, dirname } from "node:path";
 import { RELEASES } from "./releases.ts";
-import { capture } from "../base/process.ts";
-import { type Config, REPOSITORY_VARIABLE } from "../npm/manifest.ts";
+import { capture } from "../../support/base/process.ts";
+import type { Config } from "../../support/base/config.ts";
+import { REPOSITORY_VARIABLE } from "../npm/manifest.ts";
 
 /** A release candidate, as read from the files and git. */
 export interface Candidate {

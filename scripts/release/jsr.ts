@@ -10,9 +10,10 @@
 
 import { build, type BuildOptions, type Plugin, stop } from "esbuild";
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { capture, ROOT } from "../base/process.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
 import { rewrittenPages } from "../npm/documents.ts";
-import { findRepository, rangesOf, readConfig } from "../npm/manifest.ts";
+import { readConfig } from "../../support/base/config.ts";
+import { findRepository, rangesOf } from "../npm/manifest.ts";
 
 const MODELS = "kubernetes-models";
 

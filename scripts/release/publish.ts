@@ -6,7 +6,7 @@
  * @module
  */
 
-import type { RunResult } from "../base/process.ts";
+import type { RunResult } from "../../support/base/process.ts";
 
 /** What to publish. */
 export interface Publication {

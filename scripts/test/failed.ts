@@ -5,7 +5,7 @@
  */
 
 import { existsSync } from "node:fs";
-import { ROOT } from "../base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 import { IS_CI, judged, type Result } from "./tally.ts";
 
 const FOLDER = `${ROOT}/tmp`;

@@ -11,7 +11,7 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { capture, NPM_IMPORTS, ROOT } from "../base/process.ts";
+import { capture, NPM_IMPORTS, ROOT } from "../../support/base/process.ts";
 import { groupOf, testFiles } from "./groups.ts";
 
 /** Tests start these as programs, which resolve their packages by themselves. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ROOT } from "../base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 
 /** When a file runs. It says so by its suffix, as in `sweep_nightly_test.ts`. */
 export type Group = "check" | "quick" | "slow" | "nightly";

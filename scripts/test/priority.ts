@@ -5,7 +5,7 @@
  */
 
 import { setPriority } from "node:os";
-import { sleep } from "../../tests/support/harness/waiting.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 
 /** On Linux, this gives a tenth of the usual share of a busy processor. */
 export const NICENESS = 10;

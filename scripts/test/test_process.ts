@@ -5,7 +5,7 @@
  */
 
 import { stripVTControlCharacters } from "node:util";
-import { follow, print, type RunOptions } from "../base/process.ts";
+import { follow, print, type RunOptions } from "../../support/base/process.ts";
 import { lowerPriority } from "./priority.ts";
 import { readJUnit, type Result } from "./tally.ts";
 

@@ -132,10 +132,20 @@ function packageProblem(path: string, specifier: string): string | undefined {
   return `imports "${specifier}": this code depends on ${allowed.join(", ")} and node: modules only`;
 }
 
+/** The top folders of the code that is not published. Each may import from those after it, and from the library. */
+const TOOL_FLOORS = ["tests", "scripts", "support"];
+
+function toolProblem(path: string, target: string): string | undefined {
+  const [from, to] = [path.split("/")[0]!, target.split("/")[0]!];
+  return TOOL_FLOORS.slice(0, TOOL_FLOORS.indexOf(from)).includes(to)
+    ? `imports ${target}: ${from} comes after ${to}`
+    : undefined;
+}
+
 /** Describes the problem with an import, or returns undefined if it is allowed. */
 export function importProblem(path: string, imported: Import): string | undefined {
   const target = targetOf(path, imported.specifier);
-  if (!isPublished(path)) return undefined;
+  if (!isPublished(path)) return target && toolProblem(path, target);
   if (target === undefined) return packageProblem(path, imported.specifier);
   return jobsProblem(path, target) ?? layerProblem(path, target);
 }

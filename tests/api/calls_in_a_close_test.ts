@@ -4,8 +4,8 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
 import { ClosedError, Democracy } from "../../mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { logged } from "../support/harness/logged.ts";
-import { quiet, STEADY } from "../support/harness/members.ts";
+import { logged } from "../../support/harness/logged.ts";
+import { quiet, STEADY } from "../../support/harness/members.ts";
 import { busyMember, SECRET } from "./closing_member.ts";
 
 const CALLS = [

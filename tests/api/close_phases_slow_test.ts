@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, NamedElection, Spread } from "../../mod.ts";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { Admin } from "../../src/jobs/admin/admin.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";

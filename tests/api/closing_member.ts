@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { logged } from "../support/harness/logged.ts";
+import { logged } from "../../support/harness/logged.ts";
 
 export const SECRET = "the secret with which the members start";
 

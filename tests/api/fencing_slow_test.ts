@@ -4,8 +4,8 @@ import type { MintRequest } from "../../src/contracts/fencing.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { MintGate } from "../../src/worker/mint_gate.ts";
-import { logged } from "../support/harness/logged.ts";
-import { STEADY } from "../support/harness/members.ts";
+import { logged } from "../../support/harness/logged.ts";
+import { STEADY } from "../../support/harness/members.ts";
 
 const options = {
   ...STEADY,

@@ -3,9 +3,9 @@
 import { once } from "node:events";
 import { assertEquals, assertLess, assertRejects } from "@std/assert";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { Child } from "../support/harness/child.ts";
-import { logged } from "../support/harness/logged.ts";
-import { NPM_IMPORTS } from "../../scripts/base/process.ts";
+import { Child } from "../../support/harness/child.ts";
+import { logged } from "../../support/harness/logged.ts";
+import { NPM_IMPORTS } from "../../support/base/process.ts";
 
 /** Three members, of which the first has led for a while. Disposal fails on a warning that is left. */
 async function trio() {

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { ClosedError } from "../../mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { logged } from "../support/harness/logged.ts";
+import { logged } from "../../support/harness/logged.ts";
 
 /** The first of three members has just begun to start "a" and "b". The log has the ms since then. */
 async function starting(connecting: number, options = {}, own = (_) => ({})) {

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { AsyncResource } from "node:async_hooks";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { Session } from "../fence/stand_in.ts";
-import { logged } from "../support/harness/logged.ts";
+import { logged } from "../../support/harness/logged.ts";
 
 const NAMES = [..."abcdef"];
 const AWAY = "The database is away";

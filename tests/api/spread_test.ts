@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { ClosedError, type Democracy, type Spread } from "../../mod.ts";
-import { agreed, quiet, withCluster } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { agreed, quiet, withCluster } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 
 /** The lease outlasts the test, so only a hand-over can move a lead. Quorum "none" avoids the quarantine. */

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, type MemberInfo, type UpdateOptions } from "../../mod.ts";
-import { agreed, quiet, STEADY, withCluster } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { agreed, quiet, STEADY, withCluster } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 /** One candidate, so that no split vote has to wait for that lease. */
 const steady = (index: number) => ({ ...STEADY, isolation: "none", eligible: index === 0 });

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { LinkedController, onAbort } from "../../src/base/abort.ts";
 import { Democracy } from "../../mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 /** A signal that counts its listeners. */
 function counted(): {

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import ts from "typescript";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 import { filesIn } from "../../scripts/test/groups.ts";
 
 /** The words with which messages advise each change, and the code that must then be part of the message. */

@@ -7,8 +7,8 @@ import { logTo } from "../../src/base/log/journal.ts";
 import type { Logger } from "../../src/base/logger.ts";
 import { type Options, resolveOptions } from "../../src/options/options.ts";
 import { escapeUnprintable, isPrintable } from "../../src/base/printable.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { quiet } from "../support/harness/members.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const PRINTABLE = ["", "m1", "größte Müllabfuhr", "日本 語", "🗑️", "a\u0301", "{}<>&\"'\\"];
 const UNPRINTABLE = [

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { readAtMost } from "../../src/base/read_at_most.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 Deno.test("readAtMost() returns a file up to the limit, and nothing of a larger one", () => {

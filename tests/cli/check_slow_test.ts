@@ -1,8 +1,8 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { Command, runCli } from "../support/harness/command.ts";
-import { until } from "../support/harness/waiting.ts";
+import { Command, runCli } from "../../support/harness/command.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 const MAX_WAIT = 60_000;

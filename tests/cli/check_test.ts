@@ -1,13 +1,13 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { CheckedDemocracy } from "../../src/cli/check/checked_democracy.ts";
 import { type CheckFailure, readCheck } from "../../src/cli/check/health_check.ts";
 import { isThisMachine, whyNoShell } from "../../src/cli/check/probe.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/errors/usage_error.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
-import { STEADY } from "../support/harness/members.ts";
+import { STEADY } from "../../support/harness/members.ts";
 
 const MAX_WAIT = 60_000;
 

@@ -1,7 +1,7 @@
 /** Starts commands that end with their test. */
 
-import { Command } from "../support/harness/command.ts";
-import { until } from "../support/harness/waiting.ts";
+import { Command } from "../../support/harness/command.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 /** Several runs of `democracy` with the same variables. Disposing of it kills them, and waits for their children. */
 export class Commands implements AsyncDisposable {

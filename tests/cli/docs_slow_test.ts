@@ -1,12 +1,12 @@
 /** Runs the documented `democracy` commands. Their three machines become one member on loopback. */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { Command, runCli } from "../support/harness/command.ts";
-import { until } from "../support/harness/waiting.ts";
-import { commandsLike } from "../doc_pages.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { Command, runCli } from "../../support/harness/command.ts";
+import { until } from "../../support/harness/waiting.ts";
+import { commandsLike } from "../../support/harness/doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 /** A lease that outlasts a busy machine, without the wait of a cold start. */

@@ -2,11 +2,11 @@ import { execFileSync } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { sleep, until } from "../support/harness/waiting.ts";
-import { Command } from "../support/harness/command.ts";
-import { QUICK, withCluster } from "../support/harness/members.ts";
-import { sendSignal } from "../../scripts/base/signals.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { sleep, until } from "../../support/harness/waiting.ts";
+import { Command } from "../../support/harness/command.ts";
+import { QUICK, withCluster } from "../../support/harness/members.ts";
+import { sendSignal } from "../../support/base/signals.ts";
 
 const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
 const PACE = ["--interval", "100ms", "--timeout", `${QUICK.timeout}ms`, "--grace", "200ms"];

@@ -4,9 +4,9 @@ import { cpSync, readFileSync, rmSync } from "node:fs";
 import { assertEquals, assertMatch } from "@std/assert";
 import pg from "npm:pg@^8";
 import { temporaryFolder } from "../repository_copy.ts";
-import { Command } from "../support/harness/command.ts";
-import { ROOT } from "../../scripts/base/process.ts";
-import { missingServer, startPostgres, unprivileged } from "../support/harness/servers.ts";
+import { Command } from "../../support/harness/command.ts";
+import { ROOT } from "../../support/base/process.ts";
+import { missingServer, startPostgres, unprivileged } from "../../support/harness/servers.ts";
 import { skipIf } from "../tools.ts";
 import { JobStage, TIMEOUT } from "./job_stage.ts";
 

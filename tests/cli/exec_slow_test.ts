@@ -1,8 +1,8 @@
 import process from "node:process";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { sleep, until } from "../support/harness/waiting.ts";
-import { Command, runCli } from "../support/harness/command.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { sleep, until } from "../../support/harness/waiting.ts";
+import { Command, runCli } from "../../support/harness/command.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 /** A machine's pause must not reach the lease's grace period. Each command starts a tenth of the timeout late. */

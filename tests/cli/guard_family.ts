@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import process from "node:process";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 /** A script's line that lets {@linkcode familyIn} find it. */
 export const SHOWS_GUARD = "echo $PPID >guard";

@@ -2,11 +2,11 @@
 
 import process from "node:process";
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import type { Command } from "../support/harness/command.ts";
-import { commandsLike } from "../doc_pages.ts";
-import { LACKS } from "../support/harness/system.ts";
-import { sleep } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import type { Command } from "../../support/harness/command.ts";
+import { commandsLike } from "../../support/harness/doc_pages.ts";
+import { LACKS } from "../../support/harness/system.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { skipIf } from "../tools.ts";
 import { SHOWS_GUARD, sweep } from "./guard_family.ts";
 import { JobStage, TIMEOUT, UNTIL_ALLOWED } from "./job_stage.ts";

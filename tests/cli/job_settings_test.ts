@@ -11,7 +11,7 @@ import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { openJobStore } from "../../src/cli/witness/job_store.ts";
 import { openOutside } from "../../src/cli/witness/outside_store.ts";
 import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 const STORE_URL = "postgres://app:hunter2@127.0.0.1:1/shop";

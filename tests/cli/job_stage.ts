@@ -1,7 +1,7 @@
 /** Runs `democracy exec --job` with shell scripts that share a folder. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import type { Command } from "../support/harness/command.ts";
+import type { Command } from "../../support/harness/command.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands } from "./commands.ts";
 import { type Family, familyIn } from "./guard_family.ts";

@@ -12,10 +12,10 @@ import { formatNames } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey, type RunInfo } from "../../src/jobs/records/record.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { local } from "../../src/witness/local.ts";
-import { commandsLike } from "../doc_pages.ts";
+import { commandsLike } from "../../support/harness/doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { mapStore } from "../support/harness/map_store.ts";
-import { quiet } from "../support/harness/members.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
 const FAILED: RunInfo = {

@@ -4,9 +4,9 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
 import { install } from "../package/releases/projects.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { PACKAGE } from "../support/harness/packages.ts";
-import { capture, LOOPBACK_ONLY, mustRun } from "../../scripts/base/process.ts";
-import { until } from "../support/harness/waiting.ts";
+import { PACKAGE } from "../../support/harness/packages.ts";
+import { capture, LOOPBACK_ONLY, mustRun } from "../../support/base/process.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { skipIf } from "../tools.ts";
 
 const project = await install([["pm2@^7.0.4"]]);

@@ -3,14 +3,14 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch, assertStringIncludes } from "@std/assert";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { sleep } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { formatRecord, parseRecord } from "../../src/wire/record_text.ts";
 import { local } from "../../src/witness/local.ts";
-import { commandsLike } from "../doc_pages.ts";
+import { commandsLike } from "../../support/harness/doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands, eventOf, pageOf } from "./commands.ts";
-import { QUICK } from "../support/harness/members.ts";
+import { QUICK } from "../../support/harness/members.ts";
 
 const UNIX = { ignore: Deno.build.os === "windows" };
 

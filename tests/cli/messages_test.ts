@@ -6,7 +6,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { commandLineOf, withoutQuotedSecrets } from "../../src/cli/errors/passwords.ts";
 import { run } from "../../src/cli/program.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 
 /** Runs the command line in this process. Use it only for arguments that start no member. */
 async function outputOf(args, environment = {}) {

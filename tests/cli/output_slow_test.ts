@@ -2,11 +2,11 @@
 
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch } from "@std/assert";
 import { OUTPUT } from "../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
+import { fetchRuntime } from "../../support/base/runtimes.ts";
 import { installByDeno } from "../package/npm/project.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { Child } from "../support/harness/child.ts";
-import { sleep, until } from "../support/harness/waiting.ts";
+import { Child } from "../../support/harness/child.ts";
+import { sleep, until } from "../../support/harness/waiting.ts";
 import { recordReleases } from "./releases.ts";
 
 const RUNTIMES = {

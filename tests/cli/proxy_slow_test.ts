@@ -1,9 +1,9 @@
 /** Tests which requests follow the proxy variables in Deno. `tests/package/npm/suite/proxy.mjs` does so in Node and Bun. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { Command, runCli } from "../support/harness/command.ts";
-import { capture } from "../../scripts/base/process.ts";
-import { until } from "../support/harness/waiting.ts";
+import { Command, runCli } from "../../support/harness/command.ts";
+import { capture } from "../../support/base/process.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { isThisMachine } from "../../src/cli/check/probe.ts";
 import { directStatus } from "../../src/cli/http/direct_request.ts";
 import { makeCertificate } from "../kubernetes/fake/certificate.ts";

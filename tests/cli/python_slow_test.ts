@@ -2,11 +2,11 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { assert, assertEquals } from "@std/assert";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { Child } from "../support/harness/child.ts";
-import { parting, Relay } from "../support/harness/relay.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { Child } from "../../support/harness/child.ts";
+import { parting, Relay } from "../../support/harness/relay.ts";
 import { toolTest } from "../tools.ts";
 import { Commands } from "./commands.ts";
 

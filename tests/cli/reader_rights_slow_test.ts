@@ -2,18 +2,18 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { mustRun } from "../../scripts/base/process.ts";
+import { mustRun } from "../../support/base/process.ts";
 import { run } from "../../src/cli/program.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { redis } from "../../src/witness/redis.ts";
-import { readPages } from "../doc_pages.ts";
-import { EAGER, quiet } from "../support/harness/members.ts";
-import { administer as administerMongodb, startMongodb } from "../support/harness/mongodb_servers.ts";
-import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
-import { s3Url, startMinio } from "../support/harness/s3_servers.ts";
-import { startPostgres, startRedis } from "../support/harness/servers.ts";
-import { until } from "../support/harness/waiting.ts";
+import { readPages } from "../../support/harness/doc_pages.ts";
+import { EAGER, quiet } from "../../support/harness/members.ts";
+import { administer as administerMongodb, startMongodb } from "../../support/harness/mongodb_servers.ts";
+import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
+import { s3Url, startMinio } from "../../support/harness/s3_servers.ts";
+import { startPostgres, startRedis } from "../../support/harness/servers.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { mongoWitness, openMongo } from "../witness/mongodb_support.ts";
 import { byUrl, openSql } from "../witness/mysql_traps.ts";
 import { administer, asRole, openPool } from "../witness/postgres_clients.ts";

@@ -1,9 +1,9 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { Command, runCli } from "../support/harness/command.ts";
-import { QUICK, quiet } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { Command, runCli } from "../../support/harness/command.ts";
+import { QUICK, quiet } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 Deno.test("a sidecar without --source is reconfigured while it runs", async (t) => {
   const peers = await freeAddresses(1);

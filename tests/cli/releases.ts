@@ -3,8 +3,8 @@
 import { runOnce } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { local } from "../../src/witness/local.ts";
-import { callsOf } from "../support/harness/calls_of.ts";
-import { quiet } from "../support/harness/members.ts";
+import { callsOf } from "../../support/harness/calls_of.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 /** Records finished jobs of the cluster "shop" in a local store, and returns their names, sorted. */
 export async function recordReleases(directory: string, count: number): Promise<string[]> {

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { listen } from "../../src/sidecar/mod.ts";
 import { isPrintable } from "../../src/base/printable.ts";
-import { runCli } from "../support/harness/command.ts";
+import { runCli } from "../../support/harness/command.ts";
 
 /** A response from a hostile server posing as a sidecar. */
 const HOSTILE = {

@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { existsSync } from "node:fs";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { mustRun } from "../../scripts/base/process.ts";
-import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } from "../support/harness/servers.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { mustRun } from "../../support/base/process.ts";
+import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } from "../../support/harness/servers.ts";
 import { parseWitness } from "../../src/cli/settings/witness_choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";

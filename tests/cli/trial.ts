@@ -3,14 +3,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { assertEquals } from "@std/assert";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { execute, type Execution } from "../../src/cli/exec/member/execute.ts";
 import { LeadHold } from "../../src/cli/exec/member/lead_hold.ts";
 import { SignalRelay } from "../../src/cli/exec/member/signal_relay.ts";
 import type { ResignReason } from "../../src/core/effect.ts";
 import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
 import { STOPPED_CLOCK } from "../../src/testing/fake_loop.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 import { type Family, familyIn, SHOWS_GUARD } from "./guard_family.ts";
 

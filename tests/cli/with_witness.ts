@@ -1,7 +1,7 @@
 /** Runs the command with a slow witness in memory in place of the Lease, and prints its writes and the close. */
 
 import process from "node:process";
-import { sleep } from "../support/harness/waiting.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { Democracy } from "../../src/api/democracy.ts";
 import { run } from "../../src/cli/program.ts";
 import { AnnotatedLease } from "../../src/kubernetes/annotated_lease.ts";

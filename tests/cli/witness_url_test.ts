@@ -3,7 +3,7 @@
 
 import "npm:pg@8"; // The command loads it by a computed name, which the fetch cannot see.
 import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
-import { runCli } from "../support/harness/command.ts";
+import { runCli } from "../../support/harness/command.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";
 import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { resignationFor } from "../support/harness/relocation.ts";
-import { takeStep } from "../support/harness/examine/examine.ts";
-import { Views } from "../support/harness/views.ts";
+import { resignationFor } from "../../support/harness/relocation.ts";
+import { takeStep } from "../../support/harness/examine/examine.ts";
+import { Views } from "../../support/harness/views.ts";
 import { afterSave, createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { Effect, Mismatch } from "../../src/core/effect.ts";
 import type { Input, InputEvent, MemberConfig } from "../../src/core/input.ts";

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { resignationFor } from "../support/harness/relocation.ts";
-import { Views } from "../support/harness/views.ts";
-import { keepMessage } from "../support/harness/keep.ts";
-import { electionsIn } from "../support/harness/elections_in.ts";
+import { resignationFor } from "../../support/harness/relocation.ts";
+import { Views } from "../../support/harness/views.ts";
+import { keepMessage } from "../../support/harness/keep.ts";
+import { electionsIn } from "../../support/harness/elections_in.ts";
 import { createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { BrokenInvariant } from "../../src/core/util/invariant.ts";
-import { takeStep } from "../support/harness/examine/examine.ts";
-import { checkInvariants } from "../support/harness/examine/invariants.ts";
+import { takeStep } from "../../support/harness/examine/examine.ts";
+import { checkInvariants } from "../../support/harness/examine/invariants.ts";
 import { type MemberState, step } from "../../src/core/step.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Input } from "../../src/core/input.ts";

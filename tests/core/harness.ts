@@ -4,9 +4,9 @@
  * @module
  */
 
-import { type View, Views } from "../support/harness/views.ts";
-import { keepMessage, keepStatus } from "../support/harness/keep.ts";
-import { takeStep } from "../support/harness/examine/examine.ts";
+import { type View, Views } from "../../support/harness/views.ts";
+import { keepMessage, keepStatus } from "../../support/harness/keep.ts";
+import { takeStep } from "../../support/harness/examine/examine.ts";
 import { createMember, leaderOf, type MemberState, peersOf, step, wakeAt } from "../../src/core/step.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";

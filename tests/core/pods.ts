@@ -2,10 +2,10 @@
 
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
 import * as core from "../../src/core/step.ts";
-import { clusterPlan, TIMEOUT } from "../support/simulate/scale/cluster_plan.ts";
-import { carryOf } from "../support/simulate/world/carry.ts";
-import { PROMPT_SERVICE } from "../support/simulate/world/witness_plan.ts";
-import { World } from "../support/simulate/world/world.ts";
+import { clusterPlan, TIMEOUT } from "../../support/simulate/scale/cluster_plan.ts";
+import { carryOf } from "../../support/simulate/world/carry.ts";
+import { PROMPT_SERVICE } from "../../support/simulate/world/witness_plan.ts";
+import { World } from "../../support/simulate/world/world.ts";
 
 export { TIMEOUT };
 export const OUTAGE = 10 * TIMEOUT;

@@ -1,7 +1,7 @@
 /** Leases that named elections share. Another thread may read the view between any two effects of a step. */
 
 import { assert, assertEquals } from "@std/assert";
-import { Views } from "../support/harness/views.ts";
+import { Views } from "../../support/harness/views.ts";
 import { namedCandidacies } from "../../src/core/election/state.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import { addressOf, bootOf, INTERVAL, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import * as fc from "fast-check";
-import { startKernel } from "../support/harness/kernel.ts";
+import { startKernel } from "../../support/harness/kernel.ts";
 import { advance, leaseLength } from "../../src/core/lease/mod.ts";
 import { noteLeave, notePromise, retire, takeVoters } from "../../src/core/voters/mod.ts";
 import { quorumOf, VoterSet } from "../../src/core/voters/voter_set.ts";

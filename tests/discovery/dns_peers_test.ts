@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { dnsPeers, type DnsResolver } from "../../src/discovery/dns_peers.ts";
-import { Watcher } from "../support/harness/watcher.ts";
+import { Watcher } from "../../support/harness/watcher.ts";
 
 /** A resolver that serves the records set by the test. */
 class Zone implements DnsResolver {

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { parse } from "yaml";
-import { capture, type RunResult } from "../../scripts/base/process.ts";
-import { docBlock } from "../doc_pages.ts";
+import { capture, type RunResult } from "../../support/base/process.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { toolTest } from "../tools.ts";
 
 /** Saves `text` as `file` in a folder that has only the secret's file, and runs a command there that must succeed. */

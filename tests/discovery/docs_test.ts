@@ -1,5 +1,5 @@
 import { Democracy } from "../../mod.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 
 Deno.test("a member leads with the discovery of docs/fixed-voters.md", async () => {
   const text = await docBlock("ts", "// Pass the result as");

@@ -1,12 +1,12 @@
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, type Options, SourceError } from "../../mod.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { QUICK, quiet } from "../support/harness/members.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { QUICK, quiet } from "../../support/harness/members.ts";
 import { parseAddress } from "../../src/base/address.ts";
 import { type FindOptions, findSource, type LocalNetwork } from "../../src/discovery/find_source.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { canBind, routeFrom } from "../../src/transport/routes.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 
 const NAMES = { alpha: ["10.0.0.1"], beta: ["10.0.0.2"], gamma: ["10.0.0.3"] };
 const NEVER = new AbortController().signal;

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { atOnce } from "../support/harness/at_once.ts";
-import { collecting } from "../support/harness/logged.ts";
+import { atOnce } from "../../support/harness/at_once.ts";
+import { collecting } from "../../support/harness/logged.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { followDiscovery, type Voters } from "../../src/discovery/follow.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";

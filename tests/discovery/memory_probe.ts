@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { followDiscovery } from "../../src/discovery/follow.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
 import { WithVoters } from "../../src/discovery/with_voters.ts";
-import { heapUsed } from "../support/harness/heap.ts";
+import { heapUsed } from "../../support/harness/heap.ts";
 
 const source = "127.0.0.1:1";
 const quietVoters = new StaticPeers(["voter:1"], { resolve: () => Promise.resolve(["127.0.0.1"]) });

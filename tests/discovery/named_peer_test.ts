@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { parseAddress } from "../../src/base/address.ts";
 import { NamedPeer } from "../../src/discovery/named_peer.ts";
 

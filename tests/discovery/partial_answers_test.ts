@@ -3,7 +3,7 @@ import { sample } from "../../src/core/util/random.ts";
 import { dnsPeers } from "../../src/discovery/dns_peers.ts";
 import { followDiscovery } from "../../src/discovery/follow.ts";
 import { PartialAnswers } from "../../src/discovery/partial_answers.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 function fleet(size: number): string[] {
   return Array.from({ length: size }, (_, index) => `10.0.${index >> 8}.${index & 255}:7`);

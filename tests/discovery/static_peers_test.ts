@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { atOnce } from "../support/harness/at_once.ts";
+import { atOnce } from "../../support/harness/at_once.ts";
 import type { DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { localHosts } from "../../src/transport/interfaces.ts";
 import { type Resolve, StaticPeers } from "../../src/discovery/static_peers.ts";

@@ -3,7 +3,7 @@ import { Following } from "../../src/discovery/following.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 const [A, B, C] = [1, 2, 3].map((host) => `10.0.0.${host}:7`);
 const countIn = (lines) =>

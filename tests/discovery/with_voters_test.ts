@@ -3,7 +3,7 @@ import { getEventListeners } from "node:events";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
 import { WithVoters } from "../../src/discovery/with_voters.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 /** A discovery scripted by the test. */
 class Script implements Discovery {

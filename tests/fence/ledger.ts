@@ -3,10 +3,10 @@
 import { assert, assertEquals } from "@std/assert";
 import { ENDABLE_AGE } from "../../src/fence/waiter.ts";
 import { openPool } from "../witness/postgres_clients.ts";
-import { follow, type Followed, NPM_IMPORTS } from "../../scripts/base/process.ts";
-import { startPostgres } from "../support/harness/servers.ts";
-import { sendSignal } from "../../scripts/base/signals.ts";
-import { until } from "../support/harness/waiting.ts";
+import { follow, type Followed, NPM_IMPORTS } from "../../support/base/process.ts";
+import { startPostgres } from "../../support/harness/servers.ts";
+import { sendSignal } from "../../support/base/signals.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { serverTest } from "../witness/support.ts";
 
 /** How long a step may take on a busy machine, in ms. */

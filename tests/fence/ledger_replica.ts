@@ -6,8 +6,8 @@ import { fence, FencedError } from "../../src/fence/mod.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { postgres } from "../../src/witness/mod.ts";
 import { openPool, pg } from "../witness/postgres_clients.ts";
-import { QUICK } from "../support/harness/members.ts";
-import { sleep } from "../support/harness/waiting.ts";
+import { QUICK } from "../../support/harness/members.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 
 /** Longer than the lease, so that a successor meets the transaction of a frozen replica. */
 const IDLE_TIMEOUT = QUICK.timeout + 1000;

@@ -2,8 +2,8 @@
 
 import { Project } from "../package/recipes/project.ts";
 import { serverTest } from "../witness/support.ts";
-import { startMariadb } from "../support/harness/mysql_servers.ts";
-import { startPostgres } from "../support/harness/servers.ts";
+import { startMariadb } from "../../support/harness/mysql_servers.ts";
+import { startPostgres } from "../../support/harness/servers.ts";
 import { installLibraries } from "./libraries/project.ts";
 
 await serverTest(["postgres", "mariadb"], "the fence works with each library", async ({ step }) => {

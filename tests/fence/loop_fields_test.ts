@@ -4,7 +4,7 @@ import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { ON_CHANGING } from "../../src/base/change_advice.ts";
 import { fence } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { listening } from "./holders.ts";
 import { Session } from "./stand_in.ts";
 

@@ -1,7 +1,7 @@
 /** More rounds of `outages_slow_test.ts`, with a new seed each time. */
 
-import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
-import { missingServer, startPostgres } from "../support/harness/servers.ts";
+import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
+import { missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { skipIf } from "../tools.ts";
 import { runOutages } from "./outages.ts";
 

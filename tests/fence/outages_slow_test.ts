@@ -1,7 +1,7 @@
 /** Shards that save in `stop`, while their real database restarts or is cut off. */
 
-import { startMysql } from "../support/harness/mysql_servers.ts";
-import { missingServer, startPostgres } from "../support/harness/servers.ts";
+import { startMysql } from "../../support/harness/mysql_servers.ts";
+import { missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { skipIf } from "../tools.ts";
 import { runOutages } from "./outages.ts";
 

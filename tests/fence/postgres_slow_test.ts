@@ -6,7 +6,7 @@ import { fence, FencedError } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { postgres } from "../../src/witness/mod.ts";
 import { NEVER, serverTest } from "../witness/support.ts";
-import { startPostgres } from "../support/harness/servers.ts";
+import { startPostgres } from "../../support/harness/servers.ts";
 import { leads, listening, openDatabase } from "./support.ts";
 
 async function inUnusualDatabases(step, server, db) {

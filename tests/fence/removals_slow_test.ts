@@ -4,10 +4,10 @@ import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { jobAdmin, JobError, runOnce } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { memoryLease } from "../kubernetes/memory_lease.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { quiet } from "../support/harness/members.ts";
-import { mapStore } from "../support/harness/map_store.ts";
-import { startPostgres } from "../support/harness/servers.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { quiet } from "../../support/harness/members.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
+import { startPostgres } from "../../support/harness/servers.ts";
 import { serverTest } from "../witness/support.ts";
 import { listening, openDatabase } from "./support.ts";
 

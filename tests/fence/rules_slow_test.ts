@@ -6,9 +6,9 @@ import { fence, FencedError } from "../../src/fence/mod.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../witness/support.ts";
-import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
-import { STEADY } from "../support/harness/members.ts";
-import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
+import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
+import { STEADY } from "../../support/harness/members.ts";
+import { startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import { leads, listening, MYSQL_TABLE, openDatabase, unaware } from "./support.ts";
 
 const LEVELS = ["READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"];

@@ -1,7 +1,7 @@
 /** Databases and holders for the tests of the fence. */
 
 import { fence } from "../../src/fence/mod.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { promises as mysql } from "../witness/mysql_clients.ts";
 import { openPool } from "../witness/postgres_clients.ts";
 

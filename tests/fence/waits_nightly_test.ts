@@ -4,8 +4,8 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { fence } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { eventually, serverTest } from "../witness/support.ts";
-import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
-import { sleep, until } from "../support/harness/waiting.ts";
+import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
+import { sleep, until } from "../../support/harness/waiting.ts";
 import { leads, listening, MYSQL_TABLE, openDatabase } from "./support.ts";
 
 for (const [name, start] of [["mariadb", startMariadb], ["mysql", startMysql]]) {

@@ -6,8 +6,8 @@ import { holderOf } from "../../src/host/work/holder.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../witness/support.ts";
-import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
-import { until } from "../support/harness/waiting.ts";
+import { startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { altered, leads, listening, openDatabase, unaware } from "./support.ts";
 
 const LIMIT = 60_000;

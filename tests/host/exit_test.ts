@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { WitnessRelay } from "../../src/relay/relay.ts";
-import { capture, ROOT } from "../../scripts/base/process.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
 
 Deno.test("with a silent store, the members of all copies of the library wait 2 s together, and leave late", async () => {
   const program = `

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { workerEntry } from "../../src/worker/entry.ts";
-import { collecting } from "../support/harness/logged.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 const moduleOf = (text) => `data:text/javascript,${encodeURIComponent(text)}`;
 

@@ -6,7 +6,7 @@ import { Waiter } from "../../src/fence/waiter.ts";
 import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { logged } from "../support/harness/logged.ts";
+import { logged } from "../../support/harness/logged.ts";
 
 function loggedMember(network) {
   const { warnings, logger } = logged(["warn"]);

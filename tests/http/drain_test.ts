@@ -5,8 +5,8 @@ import { EventEmitter } from "node:events";
 import { drain, leadOf, onLeader } from "../../src/http/mod.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { leaders } from "../support/harness/members.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { leaders } from "../../support/harness/members.ts";
 import { timeToClose } from "./time_to_close.ts";
 
 /** Returns members that have elected, the leader first. */

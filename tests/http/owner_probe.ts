@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { setTimeout as sleep } from "node:timers/promises";
 import { leadOf, onOwner } from "../../src/http/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { heapUsed } from "../support/harness/heap.ts";
+import { heapUsed } from "../../support/harness/heap.ts";
 
 const member = new FakeDemocracy();
 let held;

@@ -1,14 +1,14 @@
 /** Requests on the owner of a shard: their order with `start` and `stop`, their names and their limits. */
 
 import { assert, assertAlmostEquals, assertEquals, assertMatch, assertStrictEquals, assertThrows } from "@std/assert";
-import { mustRun, ROOT } from "../../scripts/base/process.ts";
+import { mustRun, NPM_IMPORTS, ROOT } from "../../support/base/process.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import { memberOf, partOf } from "../../src/host/door.ts";
 import { drain, leadOf, onLeader, onOwner, ownerMiddleware } from "../../src/http/mod.ts";
 import { readHold } from "../../src/http/options.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { logged } from "../support/harness/logged.ts";
-import { until } from "../support/harness/waiting.ts";
+import { logged } from "../../support/harness/logged.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { timeToClose } from "./time_to_close.ts";
 
 const ok = () => new Response("ok");
@@ -113,7 +113,7 @@ Deno.test("a second Ctrl-C ends the wait for a request, and the shard still stop
 });
 
 Deno.test("a shard that has moved away can be collected", async () => {
-  const flags = ["-A", "--v8-flags=--expose-gc", "--import-map=tests/npm_only.import_map.json"];
+  const flags = ["-A", "--v8-flags=--expose-gc", NPM_IMPORTS];
   await mustRun(Deno.execPath(), ["run", "--quiet", ...flags, "tests/http/owner_probe.ts"], { cwd: ROOT });
 });
 

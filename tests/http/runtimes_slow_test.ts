@@ -3,8 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { once } from "node:events";
 import { OUTPUT } from "../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
-import { docBlock } from "../doc_pages.ts";
+import { fetchRuntime } from "../../support/base/runtimes.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { makeAuthority, makeCertificate } from "../kubernetes/fake/certificate.ts";
 import { Project } from "../package/recipes/project.ts";
 

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { FORMS, installShop, LIMIT, Shop } from "../../scripts/bench/requests/shop.ts";
-import { sleep } from "../support/harness/waiting.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 
 async function order({ address }, id) {
   const request = { method: "POST", headers: { "x-order": `${id} 200`, connection: "close" }, body: "{}" };

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { localPorts, spawn } from "../../src/ipc/port.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 const ECHO = new URL("./echo_worker.ts", import.meta.url).href;
 

@@ -5,7 +5,7 @@ import { fence } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/work/holder.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { EVERY_MINUTE, SECOND, watched } from "./scene.ts";
 
 /** The wall time at which a memory network begins. */

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 const DECLARATIONS = {
   runOnce: (member, work) => runOnce(member, "export", work).catch(() => {}),

@@ -3,8 +3,8 @@ import { setImmediate } from "node:timers/promises";
 import { ClosedError } from "../../mod.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { mapStore } from "../support/harness/map_store.ts";
-import { quiet } from "../support/harness/members.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { refusal, SECOND, watched } from "./scene.ts";
 
 const DAY = 86_400_000;

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { jobAdmin, jobsOf, runOnce } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { heapUsed } from "../support/harness/heap.ts";
+import { heapUsed } from "../../support/harness/heap.ts";
 
 await using fake = new FakeDemocracy({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
 const works = ["failed", "lost", "succeeded"].map((name) => {

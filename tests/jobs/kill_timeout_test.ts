@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 
 /** Returns the warnings of each member of `under_pm2.ts`. */
 async function warningsWith(env: Record<string, string>): Promise<Record<string, string[]>> {

@@ -9,7 +9,7 @@ import { CommandStore } from "../../src/jobs/records/commands.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { schedule } from "../../src/jobs/schedule.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const NAMES = Array.from({ length: 200 }, (_, index) => `tenant-${index}`);
 const PLAN = { pattern: "0 3 * * *", timezone: "UTC", since: Date.UTC(2100, 0) };

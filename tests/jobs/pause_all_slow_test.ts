@@ -4,8 +4,8 @@ import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
 import * as fs from "node:fs";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { docBlock } from "../doc_pages.ts";
-import { quiet } from "../support/harness/members.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { EVERY_MINUTE, EVERY_SECOND, logged, SECOND, watched } from "./scene.ts";
 
 const SCRIPT = await docBlock("js", "// maintenance.mjs");

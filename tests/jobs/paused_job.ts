@@ -2,8 +2,8 @@
 
 import { sleep } from "../../src/base/waits.ts";
 import { clusterOf, today } from "../protocol/virtual_cluster.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { mapStore } from "../support/harness/map_store.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 
 export const DECLARE = {
   runOnce: ({ runOnce }, member, work, options) => runOnce(member, "a", work, options).catch(() => {}),

@@ -5,7 +5,7 @@ import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { Firings } from "../../src/jobs/rules/firings.ts";
 import { limitOutsidePauses } from "../../src/jobs/rules/pauses.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { cluster, EVERY_MINUTE, EVERY_SECOND, outsider, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;

@@ -8,8 +8,8 @@ import { lastFiring, withFiring } from "../../src/jobs/records/firing.ts";
 import { formatNames, parseNames } from "../../src/jobs/records/names.ts";
 import { formatJob, parseJob, recordedError } from "../../src/jobs/records/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { mapStore } from "../support/harness/map_store.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 import FORMAT_1 from "./job_records_1.json" with { type: "json" };
 
 const never = () => assert(false, "the work should not run");

@@ -9,8 +9,8 @@ import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mo
 import { lastFiring } from "../../src/jobs/records/firing.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { fleet } from "../protocol/witness/fleet.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { mapStore } from "../support/harness/map_store.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;

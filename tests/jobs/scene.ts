@@ -1,7 +1,7 @@
 /** Members that run jobs in virtual time. */
 
 import { jobHostOf } from "../../src/jobs/job_host.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { CLUSTER, fleet } from "../protocol/witness/fleet.ts";
 
 export const SECOND = 1000;

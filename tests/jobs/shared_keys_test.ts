@@ -7,8 +7,8 @@ import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { local, postgres, redis } from "../../src/witness/mod.ts";
 import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
-import { mapStore } from "../support/harness/map_store.ts";
-import { quiet } from "../support/harness/members.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const ALONE = { source: "127.0.0.1:0", peers: [], isolation: "none", broadcast: false, logger: quiet };
 const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { runOnce } from "../../src/jobs/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { cluster, SECOND, watched } from "./scene.ts";
 
 const nothing = () => {};

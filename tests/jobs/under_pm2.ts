@@ -5,7 +5,7 @@
  */
 
 import { Democracy } from "../../mod.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { redis } from "../../src/witness/redis.ts";
 

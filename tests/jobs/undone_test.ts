@@ -12,7 +12,7 @@ import { PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { Board } from "../../src/ui/board.ts";
 import { verdictOf } from "../../src/ui/page/verdict.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 

@@ -1,7 +1,7 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { UsageError } from "../../src/cli/errors/usage_error.ts";
-import { runCli } from "../support/harness/command.ts";
+import { runCli } from "../../support/harness/command.ts";
 import { FINE, objectsOf, workloadOf } from "./manifest_objects.ts";
 
 const check = "http://127.0.0.1:8080/healthz";

@@ -9,7 +9,7 @@ import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";
 import { withFormerLock } from "../../src/options/former_lock.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
+import { collecting } from "../../support/harness/logged.ts";
 import { inPod, POD, WITH_LOCK } from "./locked_pod.ts";
 
 Deno.test("a former lock is read as people and kubectl write it", () => {

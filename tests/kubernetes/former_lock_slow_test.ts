@@ -2,7 +2,7 @@ import { assertEquals, assertGreaterOrEqual } from "@std/assert";
 import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { localPorts } from "../../src/ipc/port.ts";
 import { ThreadKeeper } from "../../src/relay/worker/keeper.ts";
-import { runBlocked } from "../support/harness/blocked.ts";
+import { runBlocked } from "../../support/harness/blocked.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { inPod, WITH_LOCK } from "./locked_pod.ts";
 

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { readEndpoints, readSlices } from "../../src/kubernetes/endpoints.ts";
 import { jobPodsAmong } from "../../src/kubernetes/job_pods.ts";
 import { kubernetesPeers } from "../../src/kubernetes/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { fleet, TIMEOUT } from "../protocol/witness/fleet.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 

@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { QUICK, STEADY } from "../support/harness/members.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { QUICK, STEADY } from "../../support/harness/members.ts";
 import { PermissionError } from "../../src/base/errors.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { FORMER, TOKEN } from "../../src/kubernetes/labels.ts";

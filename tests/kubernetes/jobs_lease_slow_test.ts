@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertLess, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { QUICK } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { QUICK } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { JobError, PermissionError, WitnessError } from "../../src/base/errors.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import type { Witness } from "../../src/contracts/witness.ts";

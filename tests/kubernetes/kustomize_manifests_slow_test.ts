@@ -3,8 +3,8 @@ import { parseAllDocuments, stringify } from "yaml";
 import { printManifests } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { at, listAt, textAt } from "../../src/kubernetes/json.ts";
-import { docBlock } from "../doc_pages.ts";
-import { capture } from "../../scripts/base/process.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
+import { capture } from "../../support/base/process.ts";
 import { type Tool, toolTest } from "../tools.ts";
 import { type AnyObject, FINE } from "./manifest_objects.ts";
 

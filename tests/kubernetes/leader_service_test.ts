@@ -6,11 +6,11 @@ import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { TOKEN } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { observeLeadOf } from "../../src/options/lead_observer.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { until } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { FakeApiServer, statusOf } from "./fake/api_server.ts";
 import { SERVICE, SLICE, SteppedRoute } from "./stepped_route.ts";
-import { QUICK, quiet, STEADY } from "../support/harness/members.ts";
+import { QUICK, quiet, STEADY } from "../../support/harness/members.ts";
 
 const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };
 const OTHER = { name: "app-1", ip: "10.0.0.8" };

@@ -9,7 +9,7 @@ import { ApiError } from "../../src/kubernetes/api_error.ts";
 import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { Board } from "../../src/ui/board.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { memoryLease } from "./memory_lease.ts";
 
 const JOBS = 20;

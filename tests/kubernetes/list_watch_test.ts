@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { sleep } from "../../src/base/waits.ts";
 import { listWatch } from "../../src/kubernetes/list_watch.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const HOUR = 3_600_000;
 

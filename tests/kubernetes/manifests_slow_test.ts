@@ -7,8 +7,8 @@ import { at, listAt } from "../../src/kubernetes/json.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { manifests } from "../../src/kubernetes/manifests/manifests.ts";
-import { capture, ROOT } from "../../scripts/base/process.ts";
-import { runCli } from "../support/harness/command.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
+import { runCli } from "../../support/harness/command.ts";
 import { FINE, listOf, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
 import { manifestVariants } from "./variants.ts";
 

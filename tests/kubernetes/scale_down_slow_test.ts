@@ -1,14 +1,14 @@
 import { assertEquals } from "@std/assert";
 import { Democracy, type Discovery } from "../../mod.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { until } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { dnsPeers } from "../../src/discovery/dns_peers.ts";
 import { endpointsPeers, kubernetesPeers } from "../../src/kubernetes/mod.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
-import { QUICK, quiet } from "../support/harness/members.ts";
+import { QUICK, quiet } from "../../support/harness/members.ts";
 
 const SLICE = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices/app-x";
 const ENDPOINTS = "/api/v1/namespaces/shop/endpoints/app";

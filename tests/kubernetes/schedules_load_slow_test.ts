@@ -10,8 +10,8 @@ import { readHistory } from "../../src/jobs/records/history.ts";
 import { ApiError } from "../../src/kubernetes/api_error.ts";
 import { LEASE_TRAITS, LeaseStore } from "../../src/kubernetes/lease_store.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { callsOf } from "../support/harness/calls_of.ts";
-import { quiet } from "../support/harness/members.ts";
+import { callsOf } from "../../support/harness/calls_of.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 /** Returns a way to make stores that share one Lease. */
 function storesOnLease(clock, onRequest) {

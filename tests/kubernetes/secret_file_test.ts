@@ -1,9 +1,9 @@
 import { assertEquals } from "@std/assert";
 import { Democracy, type Options } from "../../mod.ts";
-import { quiet } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { quiet } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop" };

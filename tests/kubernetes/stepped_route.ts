@@ -7,7 +7,7 @@
 import { ApiClient, type ApiOptions } from "../../src/kubernetes/api_client.ts";
 import { LeaderRoute } from "../../src/kubernetes/leader_service/route.ts";
 import type { LeaderPod } from "../../src/kubernetes/leader_service/slice.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 export const SERVICES = "/api/v1/namespaces/shop/services";
 export const SERVICE = `${SERVICES}/leader`;

@@ -1,9 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { type Authority, makeAuthority, makeCertificate } from "./fake/certificate.ts";
-import { HAS_IPV6 } from "../support/harness/loopbacks.ts";
+import { HAS_IPV6 } from "../../support/harness/loopbacks.ts";
 import { skipIf } from "../tools.ts";
 import { fileURLToPath } from "node:url";
 

@@ -3,7 +3,7 @@
 import { runOnce } from "../../src/jobs/mod.ts";
 import { kubernetesStore } from "../../src/kubernetes/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { callsOf } from "../support/harness/calls_of.ts";
+import { callsOf } from "../../support/harness/calls_of.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 
 await using api = await FakeApiServer.start();

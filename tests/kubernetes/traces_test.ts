@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { ROOT } from "../../scripts/base/process.ts";
+import { NPM_IMPORTS, ROOT } from "../../support/base/process.ts";
 
 Deno.test("Deno's own tracer sees a run's requests, and none to Kubernetes", async () => {
   const { stdout, stderr, success } = await new Deno.Command(Deno.execPath(), {
@@ -7,7 +7,7 @@ Deno.test("Deno's own tracer sees a run's requests, and none to Kubernetes", asy
       "run",
       "--quiet",
       "-A",
-      `--import-map=${ROOT}/tests/npm_only.import_map.json`,
+      NPM_IMPORTS,
       `${ROOT}/tests/kubernetes/traced_pod.ts`,
     ],
     env: {

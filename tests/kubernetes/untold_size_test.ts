@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 Deno.test("pods without a size are told so, and are shown no count of voters until they get one", async () => {
   await using network = memoryNetwork();

@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { UsageError } from "../../src/cli/errors/usage_error.ts";
-import { runCli } from "../support/harness/command.ts";
+import { runCli } from "../../support/harness/command.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { resolveOptions } from "../../src/options/options.ts";

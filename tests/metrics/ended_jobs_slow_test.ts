@@ -4,7 +4,7 @@ import { assertEquals, assertGreater } from "@std/assert";
 import { jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 async function pair(network) {
   const witness = network.witness();

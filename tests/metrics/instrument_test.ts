@@ -2,7 +2,7 @@ import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
 import { DataPointType, MeterProvider } from "@opentelemetry/sdk-metrics";
 import { DURATIONS, JOB_NUMBERS, NUMBERS, WITNESS_NUMBERS } from "../../src/metrics/catalogue.ts";
 import { instrument } from "../../src/metrics/instrument.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { Collector } from "./collector.ts";
 import { withLoner } from "./loner.ts";
 

@@ -5,8 +5,8 @@ import { Firings } from "../../src/jobs/rules/firings.ts";
 import { Starts } from "../../src/jobs/rules/starts.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
-import { capture } from "../../scripts/base/process.ts";
+import { quiet } from "../../support/harness/members.ts";
+import { capture } from "../../support/base/process.ts";
 import { Collector } from "./collector.ts";
 
 const NAME = 'a\\"} 1 {x="é';

@@ -4,7 +4,7 @@ import { assertEquals, assertGreater } from "@std/assert";
 import { AggregationTemporality, DataPointType, MeterProvider } from "@opentelemetry/sdk-metrics";
 import { NUMBERS } from "../../src/metrics/catalogue.ts";
 import { instrument } from "../../src/metrics/instrument.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import type { Democracy } from "../../mod.ts";
 import { Collector } from "./collector.ts";
 import { withLoner } from "./loner.ts";

@@ -6,7 +6,7 @@ import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { cluster, refusal, SECOND, through } from "../jobs/scene.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { Collector } from "./collector.ts";
 
 const YEARLY = "0 0 1 7 *";

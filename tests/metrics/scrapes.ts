@@ -9,8 +9,8 @@ import { MeterProvider } from "@opentelemetry/sdk-metrics";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { agreed, withCluster } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { agreed, withCluster } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 /** Prometheus text from `PrometheusText`, and from OpenTelemetry's exporter. */
 export type Scrapes = Readonly<Record<"own" | "exporter", string>>;

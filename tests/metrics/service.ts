@@ -7,7 +7,7 @@
 import { assert } from "@std/assert";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { capture, ROOT } from "../../scripts/base/process.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
 
 export const PROMTOOL = { program: "promtool", probe: ["--version"], debian: "prometheus" };
 /** Seconds between scrapes. */

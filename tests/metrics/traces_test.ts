@@ -5,7 +5,7 @@ import { NodeTracerProvider } from "npm:@opentelemetry/sdk-trace-node@^2";
 import { callOptionsOf } from "../../src/contracts/store_calls.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const mark = (name: string): void => trace.getTracer("app").startSpan(name).end();
 

@@ -9,7 +9,7 @@ import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { Sidecar } from "../../src/sidecar/mod.ts";
 import { page } from "../../src/ui/mod.ts";
 import { verdictOf } from "../../src/ui/page/verdict.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { toolTest } from "../tools.ts";
 import { storyFrom, traceOf } from "../ui/stories.ts";
 import { overviewFrom } from "../ui/troubled_cluster.ts";

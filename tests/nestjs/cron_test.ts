@@ -1,9 +1,9 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { FiringContext } from "../../src/jobs/mod.ts";
 import { type JobDefaults, Scheduled, type ScheduledOptions } from "../../src/nestjs/mod.ts";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 import { bootstrap, DAY, decorate } from "./application.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 /** Returns the times of day in UTC at which a job fires in its first day, a Friday in January. */

@@ -2,11 +2,11 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { rmSync } from "node:fs";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { copyExample } from "../examples.ts";
 import { openDatabase } from "../fence/support.ts";
 import { Project } from "../package/recipes/project.ts";
-import { missingServer, startPostgres } from "../support/harness/servers.ts";
+import { missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { skipIf } from "../tools.ts";
 
 const PACKAGES = [

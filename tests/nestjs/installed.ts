@@ -6,11 +6,11 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ChildProcess } from "node:child_process";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { copyExample } from "../examples.ts";
 import { assertExitsOnFailure, assertRefusesLocal } from "../package/recipes/failure.ts";
 import { Project } from "../package/recipes/project.ts";
-import { QUICK } from "../support/harness/members.ts";
+import { QUICK } from "../../support/harness/members.ts";
 import { assertHandsOver } from "../package/recipes/shutdown.ts";
 
 const DATABASE = `// database.ts

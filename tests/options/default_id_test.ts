@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { capture, ROOT } from "../../scripts/base/process.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
 import { readIdentity, shortHost } from "../../src/options/fields.ts";
 
 Deno.test("the default id is the host name, the pid and random digits", () => {

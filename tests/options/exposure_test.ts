@@ -4,9 +4,9 @@ import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/ass
 import { Democracy } from "../../mod.ts";
 import { adviceOn } from "../../src/options/advice.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { docBlock } from "../doc_pages.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { quiet } from "../support/harness/members.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const [, PLACEHOLDER] = /secret: "(.*?)"/u.exec(await docBlock("js", "// member.mjs"));
 const SECRET = "0123456789abcdef";

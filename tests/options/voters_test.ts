@@ -3,7 +3,7 @@ import type { Discovery, DiscoveryUpdate } from "../../src/discovery/discovery.t
 import { type Options, resolveOptions } from "../../src/options/options.ts";
 import { ALL_VOTE, CHOSEN_QUORUM, CHOSEN_VOTERS, chosenVoters } from "../../src/options/chosen_voters.ts";
 import { quorumOf } from "../../src/core/voters/voter_set.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const SOURCE = "10.0.0.7:12345";
 

@@ -8,11 +8,11 @@ import { assert, assertStringIncludes } from "@std/assert";
 import { existsSync, mkdirSync } from "node:fs";
 import { relative } from "node:path";
 import config from "../../deno.json" with { type: "json" };
-import { capture } from "../../scripts/base/process.ts";
-import { docBlock } from "../doc_pages.ts";
+import { capture } from "../../support/base/process.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { repositoryCopy, temporaryFolder } from "../repository_copy.ts";
-import { Child } from "../support/harness/child.ts";
-import { until } from "../support/harness/waiting.ts";
+import { Child } from "../../support/harness/child.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { CLONE, run } from "./installs.ts";
 import { TARBALL } from "./npm/project.ts";
 

@@ -1,7 +1,7 @@
 /** Follows the manual's steps for Deno in projects that exist already. */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { docBlock, readPages } from "../doc_pages.ts";
+import { docBlock, readPages } from "../../support/harness/doc_pages.ts";
 import { DenoProject } from "./deno_project.ts";
 import { CLONE, run } from "./installs.ts";
 

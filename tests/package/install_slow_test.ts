@@ -1,7 +1,7 @@
 /** Installs the package with npm, in each way that docs/installing.md gives. */
 
 import config from "../../deno.json" with { type: "json" };
-import { commandsLike } from "../doc_pages.ts";
+import { commandsLike } from "../../support/harness/doc_pages.ts";
 import { freshClone, holdInstalls, install } from "./installs.ts";
 import { startNpmRegistry } from "./registry/npm_registry.ts";
 

@@ -8,10 +8,10 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { readdirSync, symlinkSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import config from "../../deno.json" with { type: "json" };
-import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
-import { commandsLike, docBlock, docBlocks } from "../doc_pages.ts";
+import { INSTALL, NPM } from "../../support/base/runtimes.ts";
+import { commandsLike, docBlock, docBlocks } from "../../support/harness/doc_pages.ts";
 import { type Folder, repositoryCopy, temporaryFolder } from "../repository_copy.ts";
-import { capture, mustRun } from "../../scripts/base/process.ts";
+import { capture, mustRun } from "../../support/base/process.ts";
 
 /** What the manual calls the clone. */
 export const CLONE = "/path/to/democracy";

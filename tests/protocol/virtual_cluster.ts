@@ -2,7 +2,7 @@
 
 import { Switchboard } from "../../src/testing/switchboard.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 export const MODULES = ["api/democracy", "host/platform", "ipc/port", "worker/serve", "jobs/mod"];
 const PEERS = [1, 2, 3].map((port) => `127.0.0.1:${port}`);

@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { createHash } from "node:crypto";
 import { findNonce, storeNonce } from "../../src/relay/admission_nonces.ts";
-import { mapStore } from "../support/harness/map_store.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 
 const storeWith = (texts = {}) => mapStore({ billing: "the record", ...texts });
 const drawn = (count) => createHash("sha256").update(String(count)).digest("hex").slice(0, 16);

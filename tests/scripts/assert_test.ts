@@ -1,6 +1,6 @@
 // Tests that the replacements for `@std/assert` fail when they should. They cannot check themselves, because a bug
 // would hide itself.
-import * as own from "../assert.ts";
+import * as own from "../../support/assert.ts";
 
 const boom = (): never => {
   throw new RangeError("boom at 3");

@@ -10,7 +10,7 @@ import { play, SCENES } from "../../scripts/bench/peers/scenes.ts";
 import { measureSteady, settle } from "../../scripts/bench/peers/steady.ts";
 import { targetsOf } from "../../scripts/bench/peers/targets.ts";
 import { spentBetween } from "../../scripts/bench/peers/usage.ts";
-import { missingServer } from "../support/harness/servers.ts";
+import { missingServer } from "../../support/harness/servers.ts";
 
 function rowOf(name: string, samples: Partial<Outcome> = {}, members = 3): Row {
   const [contender] = parsePeersArguments(["--only", name]).contenders;

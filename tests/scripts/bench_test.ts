@@ -4,8 +4,8 @@ import { parseArguments, toJson } from "../../scripts/bench.ts";
 import { effortOf } from "../../scripts/bench/effort.ts";
 import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
 import { footprintCells, type Row } from "../../scripts/bench/cost/footprint.ts";
-import { percentile } from "../support/harness/statistics.ts";
-import { parting, Relay } from "../support/harness/relay.ts";
+import { percentile } from "../../support/harness/statistics.ts";
+import { parting, Relay } from "../../support/harness/relay.ts";
 
 Deno.test("bench: percentiles are by nearest rank", () => {
   const values = Array.from({ length: 100 }, (_, index) => 100 - index);

@@ -2,12 +2,13 @@
 // it cannot handle.
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { outdatedFiles } from "../../scripts/build_manifest.ts";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";
 import { copyDeclarations } from "../../scripts/npm/declarations.ts";
 import { dntOptions } from "../../scripts/npm/dnt.ts";
 import { withExampleLinks } from "../../scripts/npm/documents.ts";
-import { type Config, manifestOf, rangesOf, repositoryPage, TYPES } from "../../scripts/npm/manifest.ts";
+import type { Config } from "../../support/base/config.ts";
+import { manifestOf, rangesOf, repositoryPage, TYPES } from "../../scripts/npm/manifest.ts";
 
 const CONFIG: Config & {
   readonly publish: { readonly include: string[] };

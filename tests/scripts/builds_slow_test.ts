@@ -2,7 +2,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { readdirSync } from "node:fs";
 import config from "../../deno.json" with { type: "json" };
 import { repositoryCopy } from "../repository_copy.ts";
-import { capture, mustRun } from "../../scripts/base/process.ts";
+import { capture, mustRun } from "../../support/base/process.ts";
 
 Deno.test("a release and --dnt pack nothing without dnt", async () => {
   using copy = repositoryCopy();

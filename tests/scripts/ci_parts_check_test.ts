@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { parse } from "yaml";
-import { capture, ROOT } from "../../scripts/base/process.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
 import { select } from "../../scripts/test.ts";
 import { testFiles } from "../../scripts/test/groups.ts";
 import { temporaryFolder } from "../repository_copy.ts";

@@ -1,12 +1,12 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { parseArguments, summary } from "../../scripts/demo.ts";
 import type { Outcome } from "../../scripts/demo/acts.ts";
-import { BeliefLog, contradiction } from "../support/harness/belief.ts";
-import { MachineClock } from "../support/harness/clock.ts";
-import { readLines } from "../support/harness/lines.ts";
+import { BeliefLog, contradiction } from "../../support/harness/belief.ts";
+import { MachineClock } from "../../support/harness/clock.ts";
+import { readLines } from "../../support/harness/lines.ts";
 import { type Output, Screen } from "../../scripts/demo/screen.ts";
-import { table } from "../support/harness/table.ts";
-import { capture } from "../../scripts/base/process.ts";
+import { table } from "../../support/harness/table.ts";
+import { capture } from "../../support/base/process.ts";
 
 function belief(member: string, from: number, to: number) {
   return { member, from, to, token: 1 };

@@ -1,7 +1,7 @@
 /** Runs the README's tasks with variables that developers and CI runners have. Every address is a closed port. */
 
 import { assert } from "@std/assert";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 
 const VARIABLES = {

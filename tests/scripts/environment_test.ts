@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 import { isolated } from "../../scripts/test/environment.ts";
 import { modulesIn } from "../../scripts/test/groups.ts";
 

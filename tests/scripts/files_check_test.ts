@@ -6,9 +6,9 @@ import { dirname } from "node:path";
 import { build, stop } from "esbuild";
 import config from "../../deno.json" with { type: "json" };
 import { filesIn, isIn, PARTS, PLACES, testFiles } from "../../scripts/test/groups.ts";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 
-const CODE = filesIn("tests", "scripts").filter((path) => /\.(ts|mjs)$/u.test(path));
+const CODE = filesIn("tests", "scripts", "support").filter((path) => /\.(ts|mjs)$/u.test(path));
 
 /** Returns each match in the code, with its file. */
 function matches(pattern) {
@@ -38,7 +38,7 @@ Deno.test("every module and name that a test imports exists", async () => {
 });
 
 Deno.test("every file that a test or script names exists", () => {
-  const fromRoot = matches(/(?<=["`](?:\$\{ROOT\}\/|\.\/)?)(?:src|tests|scripts)\/[\w/.-]+(?=["`])/gu)
+  const fromRoot = matches(/(?<=["`](?:\$\{ROOT\}\/|\.\/)?)(?:src|tests|scripts|support)\/[\w/.-]+(?=["`])/gu)
     .filter(({ text }) => !existsSync(`${ROOT}/${text}`));
   const inCi = Deno.readTextFileSync(`${ROOT}/.ci/run`).match(/(?:tests|scripts)\/[\w/.]+/gu);
   assertEquals(inCi.filter((path) => !existsSync(`${ROOT}/${path}`)), []);
@@ -55,7 +55,7 @@ Deno.test("every file that a test or script names exists", () => {
 Deno.test("every program among the tests is named by another file", () => {
   const mentions = matches(/[\w-]+\.[mc]js\b/gu);
   const isNamed = (path) => mentions.some(({ file, text }) => file !== path && path.endsWith(`/${text}`));
-  assertEquals(filesIn("tests").filter((path) => /\.[mc]js$/u.test(path) && !isNamed(path)), []);
+  assertEquals(filesIn("tests", "support").filter((path) => /\.[mc]js$/u.test(path) && !isNamed(path)), []);
 });
 
 Deno.test("every test file is run, and every place in the runner's lists has one", () => {
@@ -69,16 +69,11 @@ Deno.test("every test file is run, and every place in the runner's lists has one
 Deno.test("each folder of the tests mirrors one of the source, or is a named group", () => {
   const folders = new Set(filesIn("tests").flatMap((path) => /^tests\/(\w+)\//u.exec(path)?.[1] ?? []));
   const groups = [...folders].filter((name) => !existsSync(`${ROOT}/src/${name}`));
-  assertEquals(groups, ["package", "protocol", "scripts", "support", "system"]);
+  assertEquals(groups, ["package", "protocol", "scripts", "system"]);
 });
 
 Deno.test("programs start quietly, so Deno's download messages stay out of compared output", () => {
   assertEquals(matches(/(?<![\w.])"run",\s[^\]]*/gu).filter(({ text }) => !text.includes('"--quiet"')), []);
-});
-
-Deno.test("the build and the release import nothing from the tests", () => {
-  const imports = matches(/(?<=from ")[./]+\/tests\/[^"]+/gu);
-  assertEquals(imports.filter(({ file }) => /^scripts\/(base|build_|npm|release)/u.test(file)), []);
 });
 
 Deno.test("no import of an exact version takes the place of the pinned one", () => {

@@ -3,7 +3,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import ts from "typescript";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 import { copyDeclarations } from "../../scripts/npm/declarations.ts";
 import { TYPES } from "../../scripts/npm/manifest.ts";
 import { keepPublicDeclarations } from "../../scripts/npm/public_declarations.ts";

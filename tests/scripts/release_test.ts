@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { parse } from "yaml";
-import { capture, mustRun, ROOT } from "../../scripts/base/process.ts";
+import { capture, mustRun, ROOT } from "../../support/base/process.ts";
 import CONFIG from "../../deno.json" with { type: "json" };
 import { manifestOf } from "../../scripts/npm/manifest.ts";
 import { type Candidate, obstaclesOf, whyNotPackage } from "../../scripts/release/checks.ts";

@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { sendSignal } from "../../scripts/base/signals.ts";
+import { sendSignal } from "../../support/base/signals.ts";
 
 Deno.test("a signal ends a child, and is no error once it has exited", async () => {
   const child = new Deno.Command(Deno.execPath(), { args: ["eval", "setTimeout(() => {}, 30_000)"] }).spawn();

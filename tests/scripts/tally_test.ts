@@ -1,7 +1,7 @@
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import { readJUnit, summarize } from "../../scripts/test/tally.ts";
 import { skipIf } from "../tools.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 
 Deno.test("tally: a JUnit report gives each test's name and outcome", () => {
   const report = `<testsuites>

@@ -6,9 +6,9 @@ import { NICENESS } from "../../scripts/test/priority.ts";
 import { denoTest } from "../../scripts/test/run_files.ts";
 import { summarize } from "../../scripts/test/tally.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { runJobs } from "../support/harness/lanes.ts";
-import { capture, follow, mustRun } from "../../scripts/base/process.ts";
-import { sleep, until } from "../support/harness/waiting.ts";
+import { runJobs } from "../../support/harness/lanes.ts";
+import { capture, follow, mustRun } from "../../support/base/process.ts";
+import { sleep, until } from "../../support/harness/waiting.ts";
 import { runTestProcess } from "../../scripts/test/test_process.ts";
 import { skipIf } from "../tools.ts";
 

@@ -49,7 +49,7 @@ Deno.test("tidy: an import against the layering is found", () => {
   for (const target of ["ui/page/a.ts", "worker/a.ts"]) {
     assertEquals(found({ "src/cli/a.ts": `import "../${target}";` }), ["layers src/cli/a.ts:1"]);
   }
-  assertEquals(found({ "src/a.ts": `import "../tests/assert.ts";` }), ["layers src/a.ts:1"]);
+  assertEquals(found({ "src/a.ts": `import "../support/assert.ts";` }), ["layers src/a.ts:1"]);
 });
 
 Deno.test("tidy: the jobs' folders keep their order, also for types", () => {
@@ -93,6 +93,15 @@ Deno.test("tidy: published code depends on nothing but its packages and node: mo
   assertEquals(found({ "src/worker/a.ts": `import "jsr:@std/assert";` }), ["layers src/worker/a.ts:1"]);
   assertEquals(found({ "src/worker/a.ts": `await import("@std/assert");` }), ["layers src/worker/a.ts:1"]);
   assertEquals(found({ "tests/a.ts": `import "@std/assert";` }), []);
+});
+
+Deno.test("tidy: tests import scripts, and both import support, but never the other way", () => {
+  for (const [upper, lower] of [["tests", "scripts"], ["tests", "support"], ["scripts", "support"]]) {
+    assertEquals(found({ [`${upper}/a.ts`]: `import "../${lower}/b.ts";` }), []);
+    assertEquals(found({ [`${lower}/a.ts`]: `import type { B } from "../${upper}/b.ts";` }), [
+      `layers ${lower}/a.ts:1`,
+    ]);
+  }
 });
 
 Deno.test("tidy: the library never loads its dependents, which have their own packages", () => {

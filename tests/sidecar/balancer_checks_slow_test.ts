@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { QUICK } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { QUICK } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { exchange } from "./raw_http.ts";
 import { withSidecar } from "./serving.ts";
 

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { statusLines } from "../../src/cli/commands/status.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { withSidecar } from "./serving.ts";
 
 Deno.test("a sidecar stands in named elections, lists them, and answers for each as for the default one", async () => {

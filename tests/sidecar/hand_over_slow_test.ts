@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { assert, assertEquals, assertGreaterOrEqual } from "@std/assert";
 import { Commands, eventOf } from "../cli/commands.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { sleep } from "../support/harness/waiting.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 
 const POST = { method: "POST", headers: { authorization: "Bearer password" } };
 

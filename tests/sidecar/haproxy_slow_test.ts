@@ -1,12 +1,12 @@
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../../scripts/base/process.ts";
-import { Command } from "../support/harness/command.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { sleep } from "../support/harness/waiting.ts";
-import { docBlock } from "../doc_pages.ts";
+import { capture } from "../../support/base/process.ts";
+import { Command } from "../../support/harness/command.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { sleep } from "../../support/harness/waiting.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
-import { sendSignal } from "../../scripts/base/signals.ts";
-import { QUICK } from "../support/harness/members.ts";
+import { sendSignal } from "../../support/base/signals.ts";
+import { QUICK } from "../../support/harness/members.ts";
 
 const HAPROXY: Tool = { program: "haproxy", probe: ["-v"], debian: "haproxy" };
 

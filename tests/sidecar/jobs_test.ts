@@ -2,7 +2,7 @@ import { assert, assertEquals, assertGreater, assertMatch, assertRejects } from 
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { jobStatusOf, sidecarJobOf } from "../../src/sidecar/jobs.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { QUICK } from "../support/harness/members.ts";
+import { QUICK } from "../../support/harness/members.ts";
 import { withSidecar } from "./serving.ts";
 
 const ISO = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/u;

@@ -2,10 +2,10 @@ import { connect, Server, type Socket } from "node:net";
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { parseHttpAddress } from "../../src/sidecar/http_address.ts";
 import { listen } from "../../src/sidecar/mod.ts";
-import { sleep } from "../support/harness/waiting.ts";
-import { HAS_IPV6 } from "../support/harness/loopbacks.ts";
+import { sleep } from "../../support/harness/waiting.ts";
+import { HAS_IPV6 } from "../../support/harness/loopbacks.ts";
 import { skipIf } from "../tools.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 
 const ANY = { host: "127.0.0.1", port: 0 } as const;
 

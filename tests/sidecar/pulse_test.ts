@@ -3,8 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { Pulse } from "../../src/sidecar/pulse.ts";
-import { quiet } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { quiet } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 Deno.test("a member that waits for its first discovery is alive, until it closes", async () => {
   const peers = { watch: () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) }) };

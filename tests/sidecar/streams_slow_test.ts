@@ -3,9 +3,9 @@ import process from "node:process";
 import { assertEquals, assertGreater, assertLess } from "@std/assert";
 import { listen } from "../../src/sidecar/listen.ts";
 import { type Feed, formatEvent, Streams } from "../../src/sidecar/streams.ts";
-import { sleep, until } from "../support/harness/waiting.ts";
+import { sleep, until } from "../../support/harness/waiting.ts";
 import { withSidecar } from "./serving.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 const PATIENT = { readers: 3, readersPerClient: 3, keepAlive: 60_000, idleTimeout: 60_000 };

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assertEquals, assertRejects } from "@std/assert";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 Deno.test("with awaitJobs, real I/O takes no virtual time, also in work that fails", async () => {
   await using fake = new FakeDemocracy({ logger: quiet });

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 Deno.test("a fake posts only if it is given a channel, and needs no close", {
   sanitizeOps: true,

@@ -5,11 +5,11 @@ import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { local, postgres, redis, s3 } from "../../src/witness/mod.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { mapStore } from "../support/harness/map_store.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 
 const HOUR = 3_600_000;
 const URL = "postgres://127.0.0.1:1/app";

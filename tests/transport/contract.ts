@@ -9,7 +9,7 @@ import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import { networkInterfaces } from "node:os";
 import type { Bind, Datagram, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { skipIf } from "../tools.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 
 const ARRIVAL_TIME = 5000;
 /** The maximum UDP payload over IPv4, in bytes. */

@@ -1,5 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { bench } from "./resolver.ts";
 
 Deno.test("the hosts file comes first, and localhost needs no server", async () => {

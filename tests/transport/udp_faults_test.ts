@@ -4,12 +4,12 @@ import { assertEquals, assertInstanceOf, assertLessOrEqual, assertMatch, assertR
 import type { Socket, SocketOptions } from "node:dgram";
 import process from "node:process";
 import { Democracy } from "../../mod.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { builtin } from "../../src/base/builtin.ts";
 import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import type { Datagram } from "../../src/transport/datagram.ts";
 import { bindUdp } from "../../src/transport/udp.ts";
-import { QUICK } from "../support/harness/members.ts";
+import { QUICK } from "../../support/harness/members.ts";
 
 const BYTE = new Uint8Array([1]);
 

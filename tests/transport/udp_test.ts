@@ -4,8 +4,8 @@ import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import { bindUdp } from "../../src/transport/udp.ts";
 import { datagramContract, hasIpv6 } from "./contract.ts";
 import { skipIf } from "../tools.ts";
-import { LACKS } from "../support/harness/system.ts";
-import { until } from "../support/harness/waiting.ts";
+import { LACKS } from "../../support/harness/system.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 datagramContract("udp", bindUdp);
 

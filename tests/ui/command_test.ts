@@ -3,12 +3,12 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { once } from "node:events";
 import { get } from "node:http";
-import { Command, runCli } from "../support/harness/command.ts";
-import { until } from "../support/harness/waiting.ts";
+import { Command, runCli } from "../../support/harness/command.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { formatNames } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
 import { localWitness } from "../../src/witness/local.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 Deno.test("democracy ui serves a store on loopback, with buttons only by its flag", async (t) => {

@@ -5,7 +5,7 @@ import { report } from "../../src/cli/output/report.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
 import { badgeOf } from "../../src/ui/page/words.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { storyFrom, traceOf } from "./stories.ts";
 
 const ENDS = {

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { drain } from "../../src/http/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 const SERVERS = {
   "Node middleware": async (handler) => {

@@ -6,7 +6,7 @@ import { Chronicle } from "../../src/ui/chronicle.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
 import { choose } from "../../src/ui/page/elections.ts";
 import { MAX_ENDED } from "../../src/ui/page/pruner.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { storyFrom, traceOf } from "./stories.ts";
 
 const HEADING = { title: "", detail: "", timeout: 1000, exclusive: true, observer: null };

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { LoggedStore, overviewFrom, troubledCluster } from "./troubled_cluster.ts";
 
 const OWN = { "x-democracy-page": "1" };

@@ -10,7 +10,7 @@ import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { JobNotes } from "../../src/ui/job_notes.ts";
 import { page } from "../../src/ui/mod.ts";
 import { jobTextsOf } from "../../src/ui/page/job_words.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { overviewFrom } from "./troubled_cluster.ts";
 
 const MINUTE = 60_000;

@@ -11,7 +11,7 @@ import { jobTextsOf } from "../../src/ui/page/job_words.ts";
 import type { JobReport } from "../../src/ui/page/overview.ts";
 import { type Findings, verdictOf } from "../../src/ui/page/verdict.ts";
 import { SharedReading } from "../../src/ui/readings.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { LoggedStore, MARKUP, overviewFrom, troubledCluster } from "./troubled_cluster.ts";
 
 const RUN = { at: 0, startedAt: 1000, duration: 1500, runner: "m1", attempt: 1, token: 1, error: null };

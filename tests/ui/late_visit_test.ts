@@ -6,7 +6,7 @@ import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
 import { beliefSpans } from "../../src/ui/page/layout.ts";
 import { headlineOf } from "../../src/ui/page/words.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { storyFrom, traceOf } from "./stories.ts";
 
 /** A member and its page, on a wall clock that only the test moves. */

@@ -8,7 +8,7 @@ import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
 import { JOBS_SHOWN } from "../../src/ui/page/overview.ts";
 import { Collector } from "../metrics/collector.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { overviewFrom } from "./troubled_cluster.ts";
 
 Deno.test("beside 2500 finished jobs, the page and Prometheus have every job, and OpenTelemetry the others", async () => {

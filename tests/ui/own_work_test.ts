@@ -8,7 +8,7 @@ import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { Board } from "../../src/ui/board.ts";
 import { verdictOf } from "../../src/ui/page/verdict.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { LoggedStore } from "./troubled_cluster.ts";
 
 const SHARDS = ["a", "b", "c", "d", "e", "f"];

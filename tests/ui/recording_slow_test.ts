@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { recordSeed } from "../support/simulate/ui.ts";
+import { recordSeed } from "../../support/simulate/ui.ts";
 import { readStory } from "../../src/ui/page/change.ts";
 import { overlapsOf } from "../../src/ui/page/layout.ts";
 import { Trace } from "../../src/ui/page/trace.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertExists, assertMatch, assertStringIncludes } from "@std/assert";
 import { makeAssets } from "../../scripts/build_ui.ts";
-import { servePage } from "../support/harness/serve_page.ts";
-import { ROOT } from "../../scripts/base/process.ts";
+import { servePage } from "../../support/harness/serve_page.ts";
+import { ROOT } from "../../support/base/process.ts";
 import { ASSETS } from "../../src/ui/assets.ts";
 import { pageResponse } from "../../src/ui/respond.ts";
 

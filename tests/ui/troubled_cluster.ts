@@ -5,8 +5,8 @@
  */
 
 import type { Witness } from "../../mod.ts";
-import { mapStore } from "../support/harness/map_store.ts";
-import { quiet } from "../support/harness/members.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import type { Page } from "../../src/ui/mod.ts";

@@ -1,5 +1,5 @@
 import { assert, assertMatch } from "@std/assert";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 
 Deno.test("stores: both warn of PM2's kill_timeout, if they may read it", async () => {
   const cases: [Record<string, string>, string[], RegExp][] = [

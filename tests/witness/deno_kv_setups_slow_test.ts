@@ -1,14 +1,14 @@
 /// <reference lib="deno.unstable" />
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
-import { capture, LOOPBACK_ONLY, type RunResult } from "../../scripts/base/process.ts";
-import { installBundle } from "../support/harness/bundled.ts";
-import { QUICK } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { KV_TOKEN, startKvConnect } from "../../support/harness/deno_kv_servers.ts";
+import { capture, LOOPBACK_ONLY, type RunResult } from "../../support/base/process.ts";
+import { installBundle } from "../bundled.ts";
+import { QUICK } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { Democracy } from "../../mod.ts";
 import { denoKv } from "../../src/witness/deno_kv.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { DENO_KV_FILE } from "./subjects/deno_kv.ts";
 import { NEVER, serverTest } from "./support.ts";
 import { skipIf } from "../tools.ts";

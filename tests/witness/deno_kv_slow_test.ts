@@ -1,8 +1,8 @@
 /// <reference lib="deno.unstable" />
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { DatabaseSync } from "node:sqlite";
-import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
-import { sleep } from "../support/harness/waiting.ts";
+import { KV_TOKEN, startKvConnect } from "../../support/harness/deno_kv_servers.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { denoKv } from "../../src/witness/deno_kv.ts";
 import type { StoreConnection } from "../../src/witness/connection/store_connection.ts";

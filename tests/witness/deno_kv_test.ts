@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { sleep } from "../support/harness/waiting.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
 import { fileRisk } from "../../src/witness/deno_kv/sharing.ts";
 import { storeUrlIn } from "../../src/witness/connection/kinds.ts";

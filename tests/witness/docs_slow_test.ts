@@ -1,9 +1,9 @@
 import { assert, assertMatch } from "@std/assert";
-import { capture, NPM_IMPORTS } from "../../scripts/base/process.ts";
-import { DURABLE_REDIS, startPostgres, startRedis } from "../support/harness/servers.ts";
+import { capture, NPM_IMPORTS } from "../../support/base/process.ts";
+import { DURABLE_REDIS, startPostgres, startRedis } from "../../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { openPool } from "./postgres_clients.ts";
 import { serverTest } from "./support.ts";
 

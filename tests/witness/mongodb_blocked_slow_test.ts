@@ -1,7 +1,7 @@
 /** MongoDB logs each write that it refuses, so few may reach a server that blocks writes. */
 
 import { assert, assertEquals, assertLessOrEqual, assertRejects } from "@std/assert";
-import { administer, startMongodb } from "../support/harness/mongodb_servers.ts";
+import { administer, startMongodb } from "../../support/harness/mongodb_servers.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 

@@ -6,8 +6,8 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { checkWitness } from "../../src/testing/check_witness.ts";
-import { administer, type ReplicaSet } from "../support/harness/mongodb_servers.ts";
-import type { Server } from "../support/harness/servers.ts";
+import { administer, type ReplicaSet } from "../../support/harness/mongodb_servers.ts";
+import type { Server } from "../../support/harness/servers.ts";
 import { mongoWitness } from "./mongodb_support.ts";
 import { eventually, NEVER } from "./support.ts";
 

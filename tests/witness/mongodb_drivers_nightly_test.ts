@@ -1,4 +1,4 @@
-import { startReplicaSet } from "../support/harness/mongodb_servers.ts";
+import { startReplicaSet } from "../../support/harness/mongodb_servers.ts";
 import { checkDrivers } from "./mongodb_drivers.ts";
 import { serverTest } from "./support.ts";
 

@@ -1,10 +1,10 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { inspect } from "node:util";
-import { administer, startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
-import { capture, mustRun, NPM_IMPORTS } from "../../scripts/base/process.ts";
+import { administer, startMongodb, startReplicaSet } from "../../support/harness/mongodb_servers.ts";
+import { capture, mustRun, NPM_IMPORTS } from "../../support/base/process.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { checkDrivers } from "./mongodb_drivers.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
-import { startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
+import { startMongodb, startReplicaSet } from "../../support/harness/mongodb_servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import type { MongodbDatabase } from "../../src/witness/mongodb.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";

@@ -1,11 +1,11 @@
 /** Moves a store with the commands of docs/backups.md, while the replicas run. */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
-import { docBlock, readPages } from "../doc_pages.ts";
-import { leaders } from "../support/harness/members.ts";
-import { DURABLE_REDIS, startPostgres, startRedis } from "../support/harness/servers.ts";
+import { docBlock, readPages } from "../../support/harness/doc_pages.ts";
+import { leaders } from "../../support/harness/members.ts";
+import { DURABLE_REDIS, startPostgres, startRedis } from "../../support/harness/servers.ts";
 import { administer, asRole, pg } from "./postgres_clients.ts";
 import { Service } from "./service.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";

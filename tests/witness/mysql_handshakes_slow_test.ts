@@ -5,13 +5,13 @@
 
 import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { connect } from "node:net";
-import { mustRun, ROOT } from "../../scripts/base/process.ts";
+import { mustRun, ROOT } from "../../support/base/process.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { mysqlClientSource } from "../../src/witness/mysql/driver.ts";
 import { pausingAfterBrokenHandshakes } from "../../src/witness/mysql/handshakes.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
-import { reasonAgainst } from "../support/harness/netns/ability.ts";
+import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
+import { reasonAgainst } from "../../support/harness/netns/ability.ts";
 import { callbacks } from "./mysql_clients.ts";
 import { openSql } from "./mysql_traps.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";

@@ -5,12 +5,12 @@ import {
   startMariadb,
   startMysql,
   startTlsMariadb,
-} from "../support/harness/mysql_servers.ts";
-import { capture, NPM_IMPORTS } from "../../scripts/base/process.ts";
-import { freePort, type Server } from "../support/harness/servers.ts";
+} from "../../support/harness/mysql_servers.ts";
+import { capture, NPM_IMPORTS } from "../../support/base/process.ts";
+import { freePort, type Server } from "../../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql } from "../../src/witness/mysql.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { promises } from "./mysql_clients.ts";
 import { byUrl, openSql, outcomeAt, runTraps } from "./mysql_traps.ts";

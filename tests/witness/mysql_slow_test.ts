@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { startMariadb } from "../support/harness/mysql_servers.ts";
+import { startMariadb } from "../../support/harness/mysql_servers.ts";
 import { byUrl, openSql, runTraps } from "./mysql_traps.ts";
 import { NEVER, serverTest } from "./support.ts";
 

@@ -6,7 +6,7 @@
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { inspect } from "node:util";
-import type { Server } from "../support/harness/servers.ts";
+import type { Server } from "../../support/harness/servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql, type MysqlTableOptions } from "../../src/witness/mysql.ts";

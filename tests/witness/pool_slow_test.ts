@@ -5,8 +5,8 @@ import { jobHostOf } from "../../src/jobs/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { LockedError } from "../../src/witness/connection/link.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { quiet } from "../support/harness/members.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { hang, refuse, Scene, shed } from "./pool_scene.ts";
 
 /** What a fault does to a new connection and to a call, and the most connections that it may cost in a minute. */

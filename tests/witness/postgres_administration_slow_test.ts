@@ -1,11 +1,11 @@
 /** The tables beside default privileges, backups, publications, schemas in URLs, and encodings. */
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { startPostgres } from "../support/harness/servers.ts";
+import { startPostgres } from "../../support/harness/servers.ts";
 import { Democracy } from "../../mod.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import {
   administer,
   asRole,

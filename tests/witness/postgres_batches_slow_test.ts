@@ -1,7 +1,7 @@
 /** Calls that overlap share a statement, and each still has the outcome that it would have alone. */
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { type Server, startPostgres } from "../support/harness/servers.ts";
+import { type Server, startPostgres } from "../../support/harness/servers.ts";
 import { kindOf } from "../../src/contracts/failure_kind.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";

@@ -10,7 +10,7 @@ import pg from "npm:pg@^8";
 import postgres3 from "npm:postgres@^3";
 import postgres4 from "npm:postgres@^4";
 import type { PostgresClient } from "../../src/witness/postgres.ts";
-import { importOlder } from "../support/harness/older_packages.ts";
+import { importOlder } from "../../support/harness/older_packages.ts";
 
 export { pg, postgres3, postgres4 };
 export const { default: oldPg } = await importOlder<{ default: typeof pg }>("pg@8.11.3");

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { block } from "../support/harness/blocked.ts";
-import { capture } from "../../scripts/base/process.ts";
-import { freePort, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
+import { block } from "../../support/harness/blocked.ts";
+import { capture } from "../../support/base/process.ts";
+import { freePort, startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { ending, oldPg, openClient, openPool, pg, postgres3, postgres4 } from "./postgres_clients.ts";

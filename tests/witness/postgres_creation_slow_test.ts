@@ -1,5 +1,5 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { startPostgres } from "../support/harness/servers.ts";
+import { startPostgres } from "../../support/harness/servers.ts";
 import { postgres } from "../../src/witness/mod.ts";
 import { administer, asRole, pg } from "./postgres_clients.ts";
 import { NEVER, serverTest } from "./support.ts";

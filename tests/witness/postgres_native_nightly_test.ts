@@ -1,11 +1,11 @@
 /** The packed package in Node, beside the real `pg-native`, which this test compiles. */
 
 import { existsSync } from "node:fs";
-import { capture, mustRun } from "../../scripts/base/process.ts";
+import { capture, mustRun } from "../../support/base/process.ts";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { installWith } from "../support/harness/packages.ts";
-import { startPostgres } from "../support/harness/servers.ts";
+import { installWith } from "../../support/harness/packages.ts";
+import { startPostgres } from "../../support/harness/servers.ts";
 import { serverTest } from "./support.ts";
 
 /** The folder in which Node is installed. With its headers, node-gyp downloads nothing. */

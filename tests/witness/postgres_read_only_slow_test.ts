@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { postgres } from "../../src/witness/postgres.ts";
-import { demotePostgres, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
+import { demotePostgres, startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import { administer, ending, openClient, pg, postgres3 } from "./postgres_clients.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
-import { demotePostgres, type Server, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
+import { demotePostgres, type Server, startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
 import {

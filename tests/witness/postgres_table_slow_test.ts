@@ -1,14 +1,14 @@
 /** All members find the same table, and notice when there are two. */
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
+import { startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import { kindOf } from "../../src/contracts/failure_kind.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
 import type { TableOptions } from "../../src/witness/connection/table_options.ts";
 import { COLUMNS, CREATION_LOCK } from "../../src/witness/postgres/creation.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { administer, asRole, LIBRARIES, openClient, openPool, watching } from "./postgres_clients.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 

@@ -4,16 +4,16 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { once } from "node:events";
 import { get } from "node:http";
 import { currentNpm } from "../../scripts/build_npm.ts";
-import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
-import { mustRun } from "../../scripts/base/process.ts";
-import { freePort, startPostgres } from "../support/harness/servers.ts";
-import { until } from "../support/harness/waiting.ts";
+import { INSTALL, NPM } from "../../support/base/runtimes.ts";
+import { mustRun } from "../../support/base/process.ts";
+import { freePort, startPostgres } from "../../support/harness/servers.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { copyExample, readExample } from "../examples.ts";
 import { FRAGILE_NODE } from "../package/recipes/failure.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { administer, openClient } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
-import { Child } from "../support/harness/child.ts";
+import { Child } from "../../support/harness/child.ts";
 
 /** How long a step may take on a busy machine, in ms. */
 const LIMIT = 60_000;

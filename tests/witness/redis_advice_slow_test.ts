@@ -2,10 +2,10 @@
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Redis } from "npm:ioredis@^5";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 import { redis } from "../../src/witness/mod.ts";
-import { docBlock } from "../doc_pages.ts";
-import { DURABLE_REDIS, startRedis } from "../support/harness/servers.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
+import { DURABLE_REDIS, startRedis } from "../../support/harness/servers.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 
 function connect(url, options = {}) {

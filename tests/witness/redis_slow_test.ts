@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { callStore } from "../../src/contracts/store_calls.ts";
-import { DURABLE_REDIS, freePort, startRedis, startSentinel } from "../support/harness/servers.ts";
-import { until } from "../support/harness/waiting.ts";
+import { DURABLE_REDIS, freePort, startRedis, startSentinel } from "../../support/harness/servers.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { redis } from "../../src/witness/redis.ts";
 import {

@@ -1,8 +1,8 @@
 /** Faults of the credential service, with each kind of cache that the SDK has had. The SDK's retries take seconds. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { importOlder } from "../support/harness/older_packages.ts";
-import { until } from "../support/harness/waiting.ts";
+import { importOlder } from "../../support/harness/older_packages.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { LIFE, startStore, stoppedDate } from "./s3_issuer.ts";
 import { driver } from "./s3_support.ts";
 

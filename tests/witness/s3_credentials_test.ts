@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { CredentialCache } from "../../src/witness/s3/credentials.ts";
-import { sleep, until } from "../support/harness/waiting.ts";
+import { sleep, until } from "../../support/harness/waiting.ts";
 import { LIFE, MISSING, startStore, stoppedDate } from "./s3_issuer.ts";
 import { driver, refusal } from "./s3_support.ts";
 

@@ -1,12 +1,12 @@
 import { assert, assertEquals, assertLessOrEqual, assertMatch, assertRejects } from "@std/assert";
 import { inspect } from "node:util";
-import { capture, mustRun, NPM_IMPORTS } from "../../scripts/base/process.ts";
-import { BUCKET, S3_LOGIN, s3Url, startMinio } from "../support/harness/s3_servers.ts";
+import { capture, mustRun, NPM_IMPORTS } from "../../support/base/process.ts";
+import { BUCKET, S3_LOGIN, s3Url, startMinio } from "../../support/harness/s3_servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
 import { objectNameOf } from "../../src/witness/s3/objects.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock } from "../../support/harness/doc_pages.ts";
 import { allowProxies, driver, openClient, refusal, RIGHTS, startProxy, witnessAt } from "./s3_support.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 

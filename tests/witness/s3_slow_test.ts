@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { inspect } from "node:util";
-import { BUCKET, S3_LOGIN, startMinio } from "../support/harness/s3_servers.ts";
+import { BUCKET, S3_LOGIN, startMinio } from "../../support/harness/s3_servers.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { s3 } from "../../src/witness/s3.ts";

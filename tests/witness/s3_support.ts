@@ -8,8 +8,8 @@ import { Buffer } from "node:buffer";
 import { createServer, type IncomingHttpHeaders, request, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { S3Client, S3ClientConfig } from "npm:@aws-sdk/client-s3@^3";
-import { BUCKET, S3_LOGIN, s3Url } from "../support/harness/s3_servers.ts";
-import type { Server } from "../support/harness/servers.ts";
+import { BUCKET, S3_LOGIN, s3Url } from "../../support/harness/s3_servers.ts";
+import type { Server } from "../../support/harness/servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
 

@@ -8,10 +8,10 @@ import { assert, assertEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import * as jobs from "../../src/jobs/mod.ts";
 import { Registry } from "../protocol/witness/fleet.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { collecting } from "../support/harness/logged.ts";
-import { leaders, QUICK } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { leaders, QUICK } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 const OPTIONS = { timeout: QUICK.timeout, outage: 3 * QUICK.timeout, isolation: "none", signals: [], broadcast: false };
 const PATIENCE = 90_000;

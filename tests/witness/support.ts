@@ -4,8 +4,8 @@
  * @module
  */
 
-import { missingServer, type SERVER_TOOLS } from "../support/harness/servers.ts";
-import { sleep } from "../support/harness/waiting.ts";
+import { missingServer, type SERVER_TOOLS } from "../../support/harness/servers.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { traitsOf } from "../../src/contracts/store_traits.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 

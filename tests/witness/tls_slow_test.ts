@@ -1,10 +1,10 @@
 /** Servers that demand TLS, and have a certificate for 127.0.0.1 that no public authority has signed. */
 
 import { assertEquals } from "@std/assert";
-import { freePort } from "../support/harness/servers.ts";
+import { freePort } from "../../support/harness/servers.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { serverTest } from "./support.ts";
-import { startTlsPostgres, startTlsRedis } from "../support/harness/tls_servers.ts";
+import { startTlsPostgres, startTlsRedis } from "../../support/harness/tls_servers.ts";
 import { outcomeOf, POSTGRES_DRIVERS, REDIS_DRIVERS } from "./url_support.ts";
 
 const WORKS = /^works$/u;

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { currentNpm } from "../../scripts/build_npm.ts";
-import { installWith } from "../support/harness/packages.ts";
+import { installWith } from "../../support/harness/packages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { MONGODB_STANDALONE } from "./subjects/mongodb.ts";
 import { MARIADB } from "./subjects/mysql.ts";

@@ -1,5 +1,5 @@
 import { assert } from "@std/assert";
-import { capture } from "../../scripts/base/process.ts";
+import { capture } from "../../support/base/process.ts";
 
 /** One run checks them all, because most of its time goes into the code that they share. */
 const FILES = [

@@ -1,7 +1,7 @@
 /** Parameters as the drivers read them, and as earlier releases did. */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { startRedis } from "../support/harness/servers.ts";
+import { startRedis } from "../../support/harness/servers.ts";
 import { serverTest } from "./support.ts";
 import { outcomeOf, REDIS_DRIVERS } from "./url_support.ts";
 

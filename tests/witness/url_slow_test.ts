@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connect, createServer } from "node:net";
 import { inspect } from "node:util";
-import { capture } from "../../scripts/base/process.ts";
-import { freePort, startPostgres, startRedis } from "../support/harness/servers.ts";
+import { capture } from "../../support/base/process.ts";
+import { freePort, startPostgres, startRedis } from "../../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
 import { openClient, pg } from "./postgres_clients.ts";

@@ -13,8 +13,8 @@ import { Latch } from "../../src/ipc/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
-import { STEADY } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { STEADY } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 export interface Bench {
   readonly port: Port<LoopCommand, LoopReport>;

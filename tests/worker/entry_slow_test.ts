@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { capture, mustRun } from "../../scripts/base/process.ts";
+import { capture, mustRun } from "../../support/base/process.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 
 /** The third copy ends the process, so a failure of this test cannot fill the memory. */

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { local } from "../../src/witness/local.ts";
 import { fleet, TIMEOUT } from "../protocol/witness/fleet.ts";
-import { until } from "../support/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 
 const SECRET = "k3Jx9QpLw2Zr7VbN5tYc8HdF4gSm6AeU";
 /** The store's round trip, and how long after the others the last member first starts, in ms. */

@@ -5,7 +5,7 @@ import { DROP_TEXTS, OTHER_KEY } from "../../src/worker/diagnostics/drop_texts.t
 import { type DropContext, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
 import { mismatchText, noticeText, refusalText } from "../../src/worker/diagnostics/mismatches.ts";
 import { type DropReason, SUSPICIOUS } from "../../src/ipc/counters.ts";
-import { ROOT } from "../../scripts/base/process.ts";
+import { ROOT } from "../../support/base/process.ts";
 
 const HINTED = (Object.keys(DROP_TEXTS) as DropReason[]).filter(hasHint);
 const SELF = { id: "m0", source: "10.0.0.7:1" };

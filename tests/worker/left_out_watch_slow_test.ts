@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Democracy, DiscoveryContext, DiscoveryUpdate, Options, Witness } from "../../mod.ts";
 import { type MemoryNetwork, memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 type Watch = (context: DiscoveryContext) => AsyncIterable<DiscoveryUpdate>;
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { capture, ROOT } from "../../scripts/base/process.ts";
+import { capture, ROOT } from "../../support/base/process.ts";
 
 interface Graph {
   readonly roots: readonly [string];

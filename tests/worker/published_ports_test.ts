@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { Switchboard } from "../../src/testing/switchboard.ts";
-import { quiet } from "../support/harness/members.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const [FIRST, SECOND, UNFORWARDED] = [1, 2, 3].map((host) => `10.0.0.${host}:7`);
 

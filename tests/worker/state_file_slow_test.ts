@@ -1,11 +1,11 @@
 import { assertEquals, assertInstanceOf, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { AddressInUseError, Democracy, StateError } from "../../mod.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { QUICK, quiet } from "../support/harness/members.ts";
-import { until } from "../support/harness/waiting.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { QUICK, quiet } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { BOUNDS, LIMITS } from "../../src/base/limits.ts";
 import { StateFile } from "../../src/worker/state_file.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { NEXT, OWNER, STATE, test } from "./state_files.ts";
 
 test("every truncation and every changed byte is refused, and the file is left alone", (path) => {

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { StateError } from "../../mod.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { StateFile } from "../../src/worker/state_file.ts";
-import { LACKS } from "../support/harness/system.ts";
+import { LACKS } from "../../support/harness/system.ts";
 import { NEXT, OWNER, STATE, test } from "./state_files.ts";
 
 test("the next process finds the last complete write", (path) => {

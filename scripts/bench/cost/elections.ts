@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Cluster } from "../../../tests/support/harness/cluster.ts";
-import type { MemberProcess } from "../../../tests/support/harness/member_process.ts";
-import type { Usage } from "../../../tests/support/harness/protocol.ts";
-import { DEFAULT_TIMING, withProcesses } from "../../../tests/support/harness/stand.ts";
-import { sleep } from "../../../tests/support/harness/waiting.ts";
+import type { Cluster } from "../../../support/harness/cluster.ts";
+import type { MemberProcess } from "../../../support/harness/member_process.ts";
+import type { Usage } from "../../../support/harness/protocol.ts";
+import { DEFAULT_TIMING, withProcesses } from "../../../support/harness/stand.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 

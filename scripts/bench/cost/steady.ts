@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Cluster } from "../../../tests/support/harness/cluster.ts";
-import { IN_DENO, type Launch } from "../../../tests/support/harness/member_process.ts";
-import { sleep } from "../../../tests/support/harness/waiting.ts";
-import type { Usage } from "../../../tests/support/harness/protocol.ts";
+import type { Cluster } from "../../../support/harness/cluster.ts";
+import { IN_DENO, type Launch } from "../../../support/harness/member_process.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import type { Usage } from "../../../support/harness/protocol.ts";
 import { type Effort, WARM_UP } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
-import { DEFAULT_TIMING, withProcesses } from "../../../tests/support/harness/stand.ts";
+import { DEFAULT_TIMING, withProcesses } from "../../../support/harness/stand.ts";
 
 const COUNTS = [3, 10, 30];
 /** Time allowed for all members to see each other on a busy machine, in ms. */

@@ -5,13 +5,13 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { missingServer, startPostgres } from "../../../tests/support/harness/servers.ts";
-import { sleep, until } from "../../../tests/support/harness/waiting.ts";
+import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 import { entriesFor, peerPackages, wantProgram } from "../peers/installs.ts";
 import { Rival, type Status } from "../peers/rival.ts";
-import { Interruption } from "../../../tests/support/harness/interruption.ts";
+import { Interruption } from "../../../support/harness/interruption.ts";
 import { UnavailableError } from "../unavailable.ts";
 import { Quota } from "./quota.ts";
 

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { sleep } from "../../../tests/support/harness/waiting.ts";
-import { eventually } from "../../../tests/support/kubernetes/pods/fleet.ts";
-import type { Pod } from "../../../tests/support/kubernetes/pods/pod.ts";
-import { podsWithoutElection } from "../../../tests/support/kubernetes/pods/templates.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { eventually } from "../../../support/kubernetes/pods/fleet.ts";
+import type { Pod } from "../../../support/kubernetes/pods/pod.ts";
+import { podsWithoutElection } from "../../../support/kubernetes/pods/templates.ts";
 import { uncovered } from "../recovery/gaps.ts";
 import { type Figures, mostOf, type Scene, settle, type Stage } from "./scene.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Figures, Scene, Stage } from "./scene.ts";
 
 const MINUTE = 60_000;

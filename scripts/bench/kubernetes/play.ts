@@ -4,12 +4,12 @@
  * @module
  */
 
-import { sleep } from "../../../tests/support/harness/waiting.ts";
-import { ControlPlane } from "../../../tests/support/kubernetes/control_plane.ts";
-import { Fleet } from "../../../tests/support/kubernetes/pods/fleet.ts";
-import { overlaps } from "../../../tests/support/kubernetes/pods/pod.ts";
-import type { Programs } from "../../../tests/support/kubernetes/pods/programs.ts";
-import { clientGoPods, democracyPods } from "../../../tests/support/kubernetes/pods/templates.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
+import { Fleet } from "../../../support/kubernetes/pods/fleet.ts";
+import { overlaps } from "../../../support/kubernetes/pods/pod.ts";
+import type { Programs } from "../../../support/kubernetes/pods/programs.ts";
+import { clientGoPods, democracyPods } from "../../../support/kubernetes/pods/templates.ts";
 import { markdown } from "../recovery/report.ts";
 import { parseKubernetesArguments } from "./arguments.ts";
 import { AuditLog } from "./audit_log.ts";

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { sleep } from "../../../tests/support/harness/waiting.ts";
-import type { Fleet } from "../../../tests/support/kubernetes/pods/fleet.ts";
-import type { Placement } from "../../../tests/support/kubernetes/pods/pod.ts";
-import type { Template } from "../../../tests/support/kubernetes/pods/templates.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import type { Fleet } from "../../../support/kubernetes/pods/fleet.ts";
+import type { Placement } from "../../../support/kubernetes/pods/pod.ts";
+import type { Template } from "../../../support/kubernetes/pods/templates.ts";
 import type { Effort } from "../effort.ts";
 import type { AuditLog } from "./audit_log.ts";
 

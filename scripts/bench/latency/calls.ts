@@ -5,8 +5,8 @@
  */
 
 import { Democracy, type Election } from "../../../mod.ts";
-import { freeAddresses } from "../../../tests/support/harness/addresses.ts";
-import { capture } from "../../base/process.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { capture } from "../../../support/base/process.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 
 /** A round is shorter than a time slice, so that other processes do not move the median. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { percentile } from "../../../tests/support/harness/statistics.ts";
-import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { percentile } from "../../../support/harness/statistics.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { bounded, digits, type Figure, type Section, zero } from "../figure.ts";
 import {
   countHappenings,
@@ -16,7 +16,7 @@ import {
   QUICK_TIMING,
   type Timing,
   withProcesses,
-} from "../../../tests/support/harness/stand.ts";
+} from "../../../support/harness/stand.ts";
 
 async function* crashes(
   timing: Timing,

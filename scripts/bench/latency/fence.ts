@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fence } from "../../../src/fence/mod.ts";
 import { leadOf, onLeader, onOwner } from "../../../src/http/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
-import { missingServer, startPostgres } from "../../../tests/support/harness/servers.ts";
+import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 import { UnavailableError } from "../unavailable.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { follow, NPM_IMPORTS } from "../../base/process.ts";
-import { until } from "../../../tests/support/harness/waiting.ts";
+import { follow, NPM_IMPORTS } from "../../../support/base/process.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { entriesFor, wantProgram } from "../peers/installs.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 

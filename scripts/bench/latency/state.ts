@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Cluster } from "../../../tests/support/harness/cluster.ts";
-import { IN_DENO } from "../../../tests/support/harness/member_process.ts";
-import { DEFAULT_TIMING, displace, withProcesses } from "../../../tests/support/harness/stand.ts";
+import type { Cluster } from "../../../support/harness/cluster.ts";
+import { IN_DENO } from "../../../support/harness/member_process.ts";
+import { DEFAULT_TIMING, displace, withProcesses } from "../../../support/harness/stand.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 
 /** Closes all members and starts them again. Resolves to the ms from the last `ready` until all know the leader. */

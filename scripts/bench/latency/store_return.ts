@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 import { entriesFor, wantProgram } from "../peers/installs.ts";

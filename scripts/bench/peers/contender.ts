@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Server } from "../../../tests/support/harness/servers.ts";
+import type { Server } from "../../../support/harness/servers.ts";
 
 /** A program and its arguments. */
 export interface Program {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { NPM_IMPORTS, ROOT } from "../../base/process.ts";
-import { DEFAULT_TIMING, FAST_TIMING, type Timing } from "../../../tests/support/harness/stand.ts";
+import { NPM_IMPORTS, ROOT } from "../../../support/base/process.ts";
+import { DEFAULT_TIMING, FAST_TIMING, type Timing } from "../../../support/harness/stand.ts";
 import type { Contender, Program } from "./contender.ts";
 import { entriesFor, goPrograms, peerPackages } from "./installs.ts";
 import { etcdStore, postgresStore, redisStore } from "./stores.ts";

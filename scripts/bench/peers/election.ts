@@ -4,9 +4,9 @@
  * @module
  */
 
-import { freeAddresses } from "../../../tests/support/harness/addresses.ts";
-import type { Server } from "../../../tests/support/harness/servers.ts";
-import { sleep, until } from "../../../tests/support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import type { Server } from "../../../support/harness/servers.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import type { Contender, Launch } from "./contender.ts";
 import { Namespace } from "./namespace.ts";
 import { type Answer, Rival } from "./rival.ts";

@@ -6,8 +6,8 @@
 
 import { pathToFileURL } from "node:url";
 import { currentNpm } from "../../build_npm.ts";
-import { capture, mustRun, ROOT } from "../../base/process.ts";
-import { INSTALL, NPM } from "../../npm/runtimes.ts";
+import { capture, mustRun, ROOT } from "../../../support/base/process.ts";
+import { INSTALL, NPM } from "../../../support/base/runtimes.ts";
 import { UnavailableError } from "../unavailable.ts";
 
 /** Cache directory for shared installs and builds. */

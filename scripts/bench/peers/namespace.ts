@@ -4,8 +4,8 @@
  * @module
  */
 
-import { ownName } from "../../../tests/support/harness/leftovers.ts";
-import { capture, mustRun } from "../../base/process.ts";
+import { ownName } from "../../../support/harness/leftovers.ts";
+import { capture, mustRun } from "../../../support/base/process.ts";
 import type { Program } from "./contender.ts";
 
 /** A private network namespace, or the host network. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { Election } from "./election.ts";
 import type { Row } from "./outcome.ts";

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { removeLeftovers } from "../../../tests/support/harness/leftovers.ts";
-import { capture } from "../../base/process.ts";
-import { table } from "../../../tests/support/harness/table.ts";
-import { sleep } from "../../../tests/support/harness/waiting.ts";
-import { readWanted } from "../../base/wanted.ts";
+import { removeLeftovers } from "../../../support/harness/leftovers.ts";
+import { capture } from "../../../support/base/process.ts";
+import { table } from "../../../support/harness/table.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { readWanted } from "../../../support/base/wanted.ts";
 import { type Effort, WARM_UP } from "../effort.ts";
 import { cells, COLUMNS, unjudged } from "../figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./arguments.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { greatest, median } from "../../../tests/support/harness/statistics.ts";
-import { table } from "../../../tests/support/harness/table.ts";
+import { greatest, median } from "../../../support/harness/statistics.ts";
+import { table } from "../../../support/harness/table.ts";
 import { labelOf } from "./contender.ts";
 import type { Row } from "./outcome.ts";
 

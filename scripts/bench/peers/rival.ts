@@ -4,10 +4,10 @@
  * @module
  */
 
-import { Conversation } from "../../../tests/support/harness/conversation.ts";
-import { until } from "../../../tests/support/harness/waiting.ts";
+import { Conversation } from "../../../support/harness/conversation.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import type { Program } from "./contender.ts";
-import { Child } from "../../../tests/support/harness/child.ts";
+import { Child } from "../../../support/harness/child.ts";
 
 /** The result of a member's leadership check. */
 export interface Answer {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep, until } from "../../../tests/support/harness/waiting.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import type { Contender } from "./contender.ts";
 import { AGREEMENT, Election } from "./election.ts";
 import type { Row } from "./outcome.ts";

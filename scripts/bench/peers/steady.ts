@@ -4,8 +4,8 @@
  * @module
  */
 
-import { mean } from "../../../tests/support/harness/statistics.ts";
-import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { mean } from "../../../support/harness/statistics.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Election } from "./election.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Rival } from "./rival.ts";

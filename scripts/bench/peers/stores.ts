@@ -4,7 +4,7 @@
  * @module
  */
 
-import { DURABLE_REDIS, freePort, Server, startPostgres, startRedis } from "../../../tests/support/harness/servers.ts";
+import { DURABLE_REDIS, freePort, Server, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import type { Store } from "./contender.ts";
 import { wantProgram } from "./installs.ts";
 

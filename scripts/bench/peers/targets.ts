@@ -4,7 +4,7 @@
  * @module
  */
 
-import { DEFAULT_TIMING } from "../../../tests/support/harness/stand.ts";
+import { DEFAULT_TIMING } from "../../../support/harness/stand.ts";
 import { bounded, type Figure } from "../figure.ts";
 import type { Contender } from "./contender.ts";
 import { DEMOCRACY, LOCAL, MEMBERLIST, OURS, WITNESSED } from "./contenders.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { SMOKE_HELP } from "../../../tests/support/harness/smoke.ts";
-import { Arguments } from "../../base/wanted.ts";
+import { SMOKE_HELP } from "../../../support/harness/smoke.ts";
+import { Arguments } from "../../../support/base/wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { select } from "../peers/arguments.ts";
 import { type System, SYSTEMS } from "./contenders.ts";

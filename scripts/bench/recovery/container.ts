@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../../base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import type { Program } from "../peers/contender.ts";
 
 /** A running kernel. Its processes read this file in place of the real boot id. */

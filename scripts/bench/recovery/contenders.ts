@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Server } from "../../../tests/support/harness/servers.ts";
-import { DEFAULT_TIMING } from "../../../tests/support/harness/stand.ts";
+import type { Server } from "../../../support/harness/servers.ts";
+import { DEFAULT_TIMING } from "../../../support/harness/stand.ts";
 import type { Effort } from "../effort.ts";
 import type { Program } from "../peers/contender.ts";
 import { inNode } from "../peers/contenders.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Contradiction, contradiction } from "../../../tests/support/harness/belief.ts";
+import { type Contradiction, contradiction } from "../../../support/harness/belief.ts";
 import { coverage } from "../peers/outage.ts";
 import type { Answer } from "../peers/rival.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Contradiction } from "../../../tests/support/harness/belief.ts";
+import type { Contradiction } from "../../../support/harness/belief.ts";
 import type { Effort } from "../effort.ts";
 import type { System } from "./contenders.ts";
 import { leaderless, overlapOf } from "./gaps.ts";

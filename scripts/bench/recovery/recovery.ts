@@ -5,14 +5,14 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { reasonAgainst } from "../../../tests/support/harness/netns/ability.ts";
-import { capture } from "../../base/process.ts";
-import { missingServer } from "../../../tests/support/harness/servers.ts";
-import { readWanted } from "../../base/wanted.ts";
+import { reasonAgainst } from "../../../support/harness/netns/ability.ts";
+import { capture } from "../../../support/base/process.ts";
+import { missingServer } from "../../../support/harness/servers.ts";
+import { readWanted } from "../../../support/base/wanted.ts";
 import { entriesFor, peerPackages } from "../peers/installs.ts";
 import { parseRecoveryArguments, RECOVERY_USAGE, type RecoveryArguments, turnsOf } from "./arguments.ts";
 import { reasonAgainstContainers } from "./container.ts";
-import { Interruption } from "../../../tests/support/harness/interruption.ts";
+import { Interruption } from "../../../support/harness/interruption.ts";
 import { play, type Turn } from "./play.ts";
 import { cellOf, failureOf, nameOf, type Result, tableOf } from "./report.ts";
 

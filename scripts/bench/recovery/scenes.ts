@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isolated, udpClosed } from "../../../tests/support/harness/netns/faults.ts";
+import { isolated, udpClosed } from "../../../support/harness/netns/faults.ts";
 import type { Container } from "./container.ts";
 import type { StoreKind } from "./contenders.ts";
 import type { Ending } from "./instance.ts";

@@ -5,8 +5,8 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { Network } from "../../../tests/support/harness/netns/network.ts";
-import { DURABLE_REDIS, type Server, startPostgres, startRedis } from "../../../tests/support/harness/servers.ts";
+import { Network } from "../../../support/harness/netns/network.ts";
+import { DURABLE_REDIS, type Server, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import type { Effort } from "../effort.ts";
 import type { Program } from "../peers/contender.ts";
 import { type Container, type Machine, within } from "./container.ts";

@@ -5,8 +5,8 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { Child } from "../../../tests/support/harness/child.ts";
-import { sleep, until } from "../../../tests/support/harness/waiting.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import { LIMIT, type Replica, type Settings, Shop } from "./shop.ts";
 
 const CLIENTS = fileURLToPath(new URL("clients.mjs", import.meta.url));

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { Interruption } from "../../../tests/support/harness/interruption.ts";
-import { reasonAgainst } from "../../../tests/support/harness/netns/ability.ts";
-import { Network } from "../../../tests/support/harness/netns/network.ts";
-import { greatest, median } from "../../../tests/support/harness/statistics.ts";
+import { Interruption } from "../../../support/harness/interruption.ts";
+import { reasonAgainst } from "../../../support/harness/netns/ability.ts";
+import { Network } from "../../../support/harness/netns/network.ts";
+import { greatest, median } from "../../../support/harness/statistics.ts";
 import type { Effort } from "../effort.ts";
 import { bounded, type Figure, type Section, zero } from "../figure.ts";
 import { once, wantProgram } from "../peers/installs.ts";

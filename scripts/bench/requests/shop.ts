@@ -4,12 +4,12 @@
  * @module
  */
 
-import { docBlock } from "../../../tests/doc_pages.ts";
-import { freeAddresses } from "../../../tests/support/harness/addresses.ts";
-import { Child } from "../../../tests/support/harness/child.ts";
-import { installWith } from "../../../tests/support/harness/packages.ts";
-import { until } from "../../../tests/support/harness/waiting.ts";
-import { LOOPBACK_ONLY } from "../../base/process.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { installWith } from "../../../support/harness/packages.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { LOOPBACK_ONLY } from "../../../support/base/process.ts";
 import { currentNpm } from "../../build_npm.ts";
 import { Quota } from "../cpu_limit/quota.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../../base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import { meter } from "../peers/usage.ts";
 import { UnavailableError } from "../unavailable.ts";
 import type { Replica, Settings } from "./shop.ts";

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { KV_TOKEN, startKvConnect } from "../../../tests/support/harness/deno_kv_servers.ts";
-import { administer, startMongodb } from "../../../tests/support/harness/mongodb_servers.ts";
-import { startMariadb } from "../../../tests/support/harness/mysql_servers.ts";
-import { capture } from "../../base/process.ts";
-import { startMinio } from "../../../tests/support/harness/s3_servers.ts";
-import { DURABLE_REDIS, type Server, startPostgres, startRedis } from "../../../tests/support/harness/servers.ts";
+import { KV_TOKEN, startKvConnect } from "../../../support/harness/deno_kv_servers.ts";
+import { administer, startMongodb } from "../../../support/harness/mongodb_servers.ts";
+import { startMariadb } from "../../../support/harness/mysql_servers.ts";
+import { capture } from "../../../support/base/process.ts";
+import { startMinio } from "../../../support/harness/s3_servers.ts";
+import { DURABLE_REDIS, type Server, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 
 const COUNTING = { shared_preload_libraries: "pg_stat_statements", "pg_stat_statements.max": "50000" };
 /** The unit of the times in `/proc/PID/stat`, in ms. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { greatest, median, percentile } from "../../../tests/support/harness/statistics.ts";
-import { table } from "../../../tests/support/harness/table.ts";
+import { greatest, median, percentile } from "../../../support/harness/statistics.ts";
+import { table } from "../../../support/harness/table.ts";
 import type { Cost, Outcome, Trial } from "./trial.ts";
 
 /** The bounds for the 99th percentile of lateness in ms, and for the first peak in MiB. The first row that fits applies. */

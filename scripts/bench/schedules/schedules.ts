@@ -4,7 +4,7 @@
  * @module
  */
 
-import { readWanted } from "../../base/wanted.ts";
+import { readWanted } from "../../../support/base/wanted.ts";
 import { wantProgram } from "../peers/installs.ts";
 import { UnavailableError } from "../unavailable.ts";
 import { parseSchedulesArguments, SCHEDULES_USAGE, type SchedulesArguments } from "./arguments.ts";

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { cacheHome } from "../../base/cache.ts";
-import { capture } from "../../base/process.ts";
-import type { Server } from "../../../tests/support/harness/servers.ts";
-import { sleep } from "../../../tests/support/harness/waiting.ts";
-import { INSTALL, NPM } from "../../npm/runtimes.ts";
+import { cacheHome } from "../../../support/base/cache.ts";
+import { capture } from "../../../support/base/process.ts";
+import type { Server } from "../../../support/harness/servers.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { INSTALL, NPM } from "../../../support/base/runtimes.ts";
 import type { Effort } from "../effort.ts";
 import { entriesFor } from "../peers/installs.ts";
 import type { Rival } from "../peers/rival.ts";

@@ -5,9 +5,9 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { freeAddresses } from "../../../tests/support/harness/addresses.ts";
-import { greatest } from "../../../tests/support/harness/statistics.ts";
-import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { greatest } from "../../../support/harness/statistics.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { Rival } from "../peers/rival.ts";
 import { cpuOf, memoryOf } from "../peers/usage.ts";

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import { run } from "../../../src/cli/program.ts";
-import { startRedis } from "../../support/harness/servers.ts";
+import { startRedis } from "../../../support/harness/servers.ts";
 import { eventually, serverTest } from "../../witness/support.ts";
 import { printedBy } from "../printed.ts";
 

@@ -3,16 +3,16 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime } from "../../../support/base/runtimes.ts";
 import { local } from "../../../src/witness/local.ts";
-import { commandsLike } from "../../doc_pages.ts";
+import { commandsLike } from "../../../support/harness/doc_pages.ts";
 import { installByDeno } from "../../package/npm/project.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { Child } from "../../support/harness/child.ts";
-import { HAS_IPV6 } from "../../support/harness/loopbacks.ts";
-import { agreed, EAGER, quiet } from "../../support/harness/members.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { HAS_IPV6 } from "../../../support/harness/loopbacks.ts";
+import { agreed, EAGER, quiet } from "../../../support/harness/members.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";
 
 const RUNTIMES = {

@@ -4,7 +4,7 @@ import type { JobStatus } from "../../../src/jobs/status.ts";
 import { listen } from "../../../src/sidecar/mod.ts";
 import { sidecarJobOf } from "../../../src/sidecar/jobs.ts";
 import { UNDECLARED_HINT } from "../../../src/jobs/rules/attention.ts";
-import { runCli } from "../../support/harness/command.ts";
+import { runCli } from "../../../support/harness/command.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
 const NOW = AT + 90_000;

@@ -1,9 +1,9 @@
 /** A project that has every library which the fence knows. */
 
 import { build, stop } from "esbuild";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import type { Project } from "../../package/recipes/project.ts";
-import { ROOT } from "../../../scripts/base/process.ts";
+import { ROOT } from "../../../support/base/process.ts";
 import { MYSQL_TABLE } from "../support.ts";
 
 const COMMON = [

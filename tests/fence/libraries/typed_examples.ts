@@ -1,6 +1,6 @@
 /** The manual's examples of the fence, among the real types of each library. */
 
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 
 /** The type of `db`, and how it opens a transaction. */
 const LIBRARIES = {

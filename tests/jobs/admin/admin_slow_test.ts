@@ -6,8 +6,8 @@ import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../../src/jobs
 import { StoreClient } from "../../../src/jobs/records/client.ts";
 import { addName } from "../../../src/jobs/records/names.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
-import { mapStore } from "../../support/harness/map_store.ts";
-import { quiet } from "../../support/harness/members.ts";
+import { mapStore } from "../../../support/harness/map_store.ts";
+import { quiet } from "../../../support/harness/members.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "../scene.ts";
 
 const EPOCH = Date.UTC(2100, 0);

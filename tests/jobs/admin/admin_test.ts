@@ -7,7 +7,7 @@ import { CommandStore } from "../../../src/jobs/records/commands.ts";
 import { addName } from "../../../src/jobs/records/names.ts";
 import { formatJob, parseJob } from "../../../src/jobs/records/record.ts";
 import { AdminError } from "../../../src/jobs/admin/refusals.ts";
-import { mapStore } from "../../support/harness/map_store.ts";
+import { mapStore } from "../../../support/harness/map_store.ts";
 
 const KEY = "shop/jobs/report";
 const CALLER = { signal: new AbortController().signal };

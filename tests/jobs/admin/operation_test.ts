@@ -6,7 +6,7 @@ import { Admin } from "../../../src/jobs/admin/admin.ts";
 import { jobAdmin, JobError } from "../../../src/jobs/mod.ts";
 import { formatNames } from "../../../src/jobs/records/names.ts";
 import { formatJob } from "../../../src/jobs/records/record.ts";
-import { mapStore } from "../../support/harness/map_store.ts";
+import { mapStore } from "../../../support/harness/map_store.ts";
 
 const RUN = { at: 2000, startedAt: 2001, duration: null, runner: "m", attempt: 1, token: 9, error: null };
 

@@ -1,8 +1,8 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
-import { logged } from "../../support/harness/logged.ts";
-import { quiet } from "../../support/harness/members.ts";
+import { logged } from "../../../support/harness/logged.ts";
+import { quiet } from "../../../support/harness/members.ts";
 
 async function warningsOf(pattern, timezone = "UTC") {
   const { warnings, logger } = logged(["warn"]);

@@ -2,7 +2,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import process from "node:process";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 
 /** Declares two jobs. The real environment is shared with the tests that run in parallel, so it is only hidden. */
 async function warningsWith(environment, pattern = "0 3 * * *", options = {}) {

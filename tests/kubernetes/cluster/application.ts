@@ -6,8 +6,8 @@
  */
 
 import { parseAllDocuments } from "yaml";
-import { capture } from "../../../scripts/base/process.ts";
-import type { AdminClient, Json } from "../../support/kubernetes/admin_client.ts";
+import { capture } from "../../../support/base/process.ts";
+import type { AdminClient, Json } from "../../../support/kubernetes/admin_client.ts";
 import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import type { Cluster } from "./cluster.ts";

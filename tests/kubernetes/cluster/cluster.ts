@@ -12,7 +12,7 @@ import type { ClusterNetwork } from "./network.ts";
 import { eventually } from "./eventually.ts";
 import { Node, PAUSE } from "./node.ts";
 import { PodLogs } from "./pod_logs.ts";
-import type { Programs } from "../../support/kubernetes/cluster_programs.ts";
+import type { Programs } from "../../../support/kubernetes/cluster_programs.ts";
 
 /** Options for starting a cluster. */
 export interface ClusterOptions {

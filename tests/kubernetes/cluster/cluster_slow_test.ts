@@ -15,14 +15,14 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { NPM_IMPORTS, ROOT } from "../../../scripts/base/process.ts";
-import { table } from "../../support/harness/table.ts";
-import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
+import { NPM_IMPORTS, ROOT } from "../../../support/base/process.ts";
+import { table } from "../../../support/harness/table.ts";
+import { UnavailableError } from "../../../support/kubernetes/unavailable_error.ts";
 import { Ground } from "./ground.ts";
 import { HTTP_EXAMPLE_SCENE } from "./http_example_scene.ts";
 import { APPLICATION, makeImages, makePauseImage } from "./images.ts";
 import type { Line, Task } from "./play.ts";
-import { ensurePrograms, type Programs } from "../../support/kubernetes/cluster_programs.ts";
+import { ensurePrograms, type Programs } from "../../../support/kubernetes/cluster_programs.ts";
 import { chosenScenes } from "./scenes.ts";
 
 const NODES = [1, 2, 3];

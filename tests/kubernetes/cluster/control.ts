@@ -6,12 +6,12 @@
  */
 
 import { dirname } from "node:path";
-import { AdminClient, type Json } from "../../support/kubernetes/admin_client.ts";
-import { type Certificates, issue, makeCertificates } from "../../support/kubernetes/certificates.ts";
+import { AdminClient, type Json } from "../../../support/kubernetes/admin_client.ts";
+import { type Certificates, issue, makeCertificates } from "../../../support/kubernetes/certificates.ts";
 import { API_PORT, API_SERVICE, CONTROL, nodeName, SERVICES } from "./addresses.ts";
-import { Daemon } from "../../support/kubernetes/daemon.ts";
-import { apiServerFlags, etcdFlags } from "../../support/kubernetes/server_flags.ts";
-import type { Programs } from "../../support/kubernetes/cluster_programs.ts";
+import { Daemon } from "../../../support/kubernetes/daemon.ts";
+import { apiServerFlags, etcdFlags } from "../../../support/kubernetes/server_flags.ts";
+import type { Programs } from "../../../support/kubernetes/cluster_programs.ts";
 
 const ETCD = "http://127.0.0.1:2379";
 const ETCD_PEERS = "http://127.0.0.1:2380";

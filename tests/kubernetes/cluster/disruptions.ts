@@ -5,7 +5,7 @@
  */
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Application, PodState } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import { EVICTION_DELAY } from "./control.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { Daemon } from "../../support/kubernetes/daemon.ts";
-import type { Programs } from "../../support/kubernetes/cluster_programs.ts";
+import { Daemon } from "../../../support/kubernetes/daemon.ts";
+import type { Programs } from "../../../support/kubernetes/cluster_programs.ts";
 
 const READY = "http://127.0.0.1:8181/ready";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 
 /** Time allowed for a change to all pods on a busy machine, in ms. */
 export const PATIENCE = 300_000;

@@ -6,8 +6,8 @@
  */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import type { Json } from "../../support/kubernetes/admin_client.ts";
-import { docBlock } from "../../doc_pages.ts";
+import type { Json } from "../../../support/kubernetes/admin_client.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import type { Application } from "./application.ts";
 import { killLeader, restart } from "./disruptions.ts";
 import { IMAGES } from "./images.ts";

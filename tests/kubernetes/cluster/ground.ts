@@ -5,10 +5,10 @@
  * @module
  */
 
-import { capture, mustRun } from "../../../scripts/base/process.ts";
-import { sleep } from "../../support/harness/waiting.ts";
-import { isLeftover, killIn, ownName, removeLeftovers } from "../../support/harness/leftovers.ts";
-import { removeCgroups } from "../../support/kubernetes/cgroups.ts";
+import { capture, mustRun } from "../../../support/base/process.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { isLeftover, killIn, ownName, removeLeftovers } from "../../../support/harness/leftovers.ts";
+import { removeCgroups } from "../../../support/kubernetes/cgroups.ts";
 import { eventually } from "./eventually.ts";
 import { ClusterNetwork } from "./network.ts";
 import { restoreSysctls, saveSysctls } from "./sysctls.ts";

@@ -7,7 +7,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { once } from "node:events";
 import { request } from "node:http";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import type { Application } from "./application.ts";
 import { eventually } from "./eventually.ts";
 import { withKubeProxy } from "./kube_proxy.ts";

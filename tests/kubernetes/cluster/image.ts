@@ -5,7 +5,7 @@
  */
 
 import { dirname } from "node:path";
-import { capture, mustRun } from "../../../scripts/base/process.ts";
+import { capture, mustRun } from "../../../support/base/process.ts";
 
 /** The metadata of an image. */
 export interface ImageOptions {

@@ -7,10 +7,10 @@
 
 import { resolve } from "node:path";
 import { currentNpm } from "../../../scripts/build_npm.ts";
-import { capture, mustRun, ROOT } from "../../../scripts/base/process.ts";
-import { onPath } from "../../support/kubernetes/program_cache.ts";
-import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { capture, mustRun, ROOT } from "../../../support/base/process.ts";
+import { onPath } from "../../../support/kubernetes/program_cache.ts";
+import { INSTALL, NPM } from "../../../support/base/runtimes.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { readExample } from "../../examples.ts";
 import { copyProgram, packImage } from "./image.ts";
 import { PAUSE } from "./node.ts";

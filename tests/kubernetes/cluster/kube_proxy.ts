@@ -4,8 +4,8 @@
  * @module
  */
 
-import { capture, mustRun } from "../../../scripts/base/process.ts";
-import { Daemon } from "../../support/kubernetes/daemon.ts";
+import { capture, mustRun } from "../../../support/base/process.ts";
+import { Daemon } from "../../../support/kubernetes/daemon.ts";
 import { CONTROL, nodeName, SERVICES } from "./addresses.ts";
 import type { Cluster } from "./cluster.ts";
 

@@ -8,7 +8,7 @@ import { assert, assertEquals } from "@std/assert";
 import { get } from "node:http";
 import { json } from "node:stream/consumers";
 import { DEFAULTS } from "../../../src/base/limits.ts";
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { ROUTE_LIMITS } from "../../../src/kubernetes/limits.ts";
 import type { Application } from "./application.ts";
 import type { Cluster } from "./cluster.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mustRun } from "../../../scripts/base/process.ts";
+import { mustRun } from "../../../support/base/process.ts";
 import { API_PORT, API_SERVICE, CONTROL, DNS_SERVICE, nodeAddress, podGateway, podSubnet } from "./addresses.ts";
 
 /** The names of the namespaces. */

@@ -5,11 +5,11 @@
  * @module
  */
 
-import { capture } from "../../../scripts/base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import { CONTROL, DNS_SERVICE, nodeAddress, nodeName, podSubnet } from "./addresses.ts";
-import { makeCgroup } from "../../support/kubernetes/cgroups.ts";
-import { Daemon } from "../../support/kubernetes/daemon.ts";
-import { CNI_FOLDER, type Programs } from "../../support/kubernetes/cluster_programs.ts";
+import { makeCgroup } from "../../../support/kubernetes/cgroups.ts";
+import { Daemon } from "../../../support/kubernetes/daemon.ts";
+import { CNI_FOLDER, type Programs } from "../../../support/kubernetes/cluster_programs.ts";
 
 /** The image that holds a pod's namespaces. */
 export const PAUSE = "registry.example/pause:1";

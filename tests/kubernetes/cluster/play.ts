@@ -6,7 +6,7 @@
  * @module
  */
 
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { Application } from "./application.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 import { judge, type Period, safetyProblems, type Verdict } from "./judge.ts";

@@ -6,10 +6,10 @@
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { parse } from "yaml";
-import { follow } from "../../../scripts/base/process.ts";
-import { sleep } from "../../support/harness/waiting.ts";
+import { follow } from "../../../support/base/process.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import type { Application } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Json } from "../../support/kubernetes/admin_client.ts";
+import type { Json } from "../../../support/kubernetes/admin_client.ts";
 import type { Application } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Expectation } from "./judge.ts";

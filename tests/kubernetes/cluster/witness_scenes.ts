@@ -5,8 +5,8 @@
  */
 
 import { assert, assertLess } from "@std/assert";
-import { sleep } from "../../support/harness/waiting.ts";
-import type { Json } from "../../support/kubernetes/admin_client.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import type { Json } from "../../../support/kubernetes/admin_client.ts";
 import { DEFAULTS } from "../../../src/base/limits.ts";
 import { currentOf } from "../../../src/core/message/record.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";

@@ -5,15 +5,15 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
-import { mustRun } from "../../../scripts/base/process.ts";
+import { mustRun } from "../../../support/base/process.ts";
 import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import { CLUSTER_SIZE } from "../../../src/kubernetes/labels.ts";
 import { podTemplate } from "../../../src/kubernetes/manifests/pod_template.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
-import { runCli } from "../../support/harness/command.ts";
-import { agreed, quiet } from "../../support/harness/members.ts";
-import { ControlPlane } from "../../support/kubernetes/control_plane.ts";
-import { POD_NETWORK } from "../../support/kubernetes/pods/sandbox.ts";
+import { runCli } from "../../../support/harness/command.ts";
+import { agreed, quiet } from "../../../support/harness/members.ts";
+import { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
+import { POD_NETWORK } from "../../../support/kubernetes/pods/sandbox.ts";
 import { LEASES, makePodAccess, putSlice, sliceOf, SLICES } from "./plane.ts";
 
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";

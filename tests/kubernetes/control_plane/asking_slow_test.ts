@@ -1,7 +1,7 @@
 /** `democracy members` in a pod, on a real API server. `asking.ts` has the scenes. */
 
 import { assertEquals } from "@std/assert";
-import { reasonAgainstSandbox, runInSandbox } from "../../support/kubernetes/pods/sandbox.ts";
+import { reasonAgainstSandbox, runInSandbox } from "../../../support/kubernetes/pods/sandbox.ts";
 import { skipIf } from "../../tools.ts";
 import { BINARIES } from "./plane.ts";
 

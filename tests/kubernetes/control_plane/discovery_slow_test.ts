@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { Proxy } from "../proxy.ts";
 import {
   allow,

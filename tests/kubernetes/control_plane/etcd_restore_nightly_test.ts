@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { kubernetes, kubernetesPeers } from "../../../src/kubernetes/mod.ts";
-import { until } from "../../support/harness/waiting.ts";
-import { Watcher } from "../../support/harness/watcher.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { Watcher } from "../../../support/harness/watcher.ts";
 import { Service } from "../../witness/service.ts";
 import { LEASES, makePodAccess, planeTest, putSlice, sliceOf, SLICES } from "./plane.ts";
 

@@ -8,7 +8,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { PermissionError } from "../../../src/base/errors.ts";
 import { ApiClient } from "../../../src/kubernetes/api_client.ts";
 import { gapStartIn, LockObject } from "../../../src/kubernetes/former_lock/lock_object.ts";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { makePodAccess } from "./plane.ts";
 
 const { signal } = new AbortController();

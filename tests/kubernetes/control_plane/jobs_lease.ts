@@ -17,7 +17,7 @@ import { annotationOf } from "../../../src/kubernetes/annotated_lease.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
 import { largestRecord } from "../largest_record.ts";
 import { FINE } from "../manifest_objects.ts";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { LEASES, makePodAccess, type Mount } from "./plane.ts";
 
 const { signal } = new AbortController();

@@ -10,7 +10,7 @@ import { manifestOptions } from "../../../src/cli/commands/manifest_validation.t
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import type { ApiRequest } from "../../../src/kubernetes/api_link.ts";
 import { SERVICE, SERVICES, SLICE, SteppedRoute } from "../stepped_route.ts";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { makeNamespace, Mount } from "./plane.ts";
 
 const VALUES = {

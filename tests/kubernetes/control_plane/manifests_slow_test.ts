@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
-import { capture } from "../../../scripts/base/process.ts";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import { capture } from "../../../support/base/process.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { manifestVariants } from "../variants.ts";
 import { findKubectl, kubectlFlags, makeNamespace, planeTest, skip } from "./plane.ts";
 

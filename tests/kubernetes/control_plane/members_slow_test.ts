@@ -1,8 +1,8 @@
 import { assertEquals, assertGreater } from "@std/assert";
 import { TOKEN } from "../../../src/kubernetes/labels.ts";
-import { until } from "../../support/harness/waiting.ts";
-import type { Json } from "../../support/kubernetes/admin_client.ts";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import type { Json } from "../../../support/kubernetes/admin_client.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { LEASES, type Listed, makePodAccess, type Mount, planeTest, putSlice, sliceOf, SLICES } from "./plane.ts";
 import { type Pod, PodStarter } from "./pods.ts";
 

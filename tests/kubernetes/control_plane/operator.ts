@@ -8,11 +8,11 @@ import { assert, assertEquals } from "@std/assert";
 import { once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import { parseAllDocuments } from "yaml";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { copyExample, readExample } from "../../examples.ts";
 import { Project } from "../../package/recipes/project.ts";
-import { freePort } from "../../support/harness/servers.ts";
-import { sleep } from "../../support/harness/waiting.ts";
+import { freePort } from "../../../support/harness/servers.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { LEASES, makePodAccess } from "./plane.ts";
 
 const NAMESPACE = "operator";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { TIME_LIMIT } from "../../../examples/operator/controller.mjs";
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { create, HOSTS, setUp, start } from "./operator.ts";
 import { planeTest } from "./plane.ts";
 

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { ensureBinaries } from "../../support/kubernetes/binaries.ts";
-import { ControlPlane } from "../../support/kubernetes/control_plane.ts";
-import type { Json } from "../../support/kubernetes/admin_client.ts";
-import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
-import { obtain } from "../../support/kubernetes/build.ts";
-import { onPath } from "../../support/kubernetes/program_cache.ts";
+import { ensureBinaries } from "../../../support/kubernetes/binaries.ts";
+import { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
+import type { Json } from "../../../support/kubernetes/admin_client.ts";
+import { UnavailableError } from "../../../support/kubernetes/unavailable_error.ts";
+import { obtain } from "../../../support/kubernetes/build.ts";
+import { onPath } from "../../../support/kubernetes/program_cache.ts";
 
 // The servers and kubectl inherit this, and spend less of their short lives collecting garbage.
 Deno.env.set("GOGC", "400");

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { capture, ROOT } from "../../../scripts/base/process.ts";
-import { Child } from "../../support/harness/child.ts";
+import { capture, ROOT } from "../../../support/base/process.ts";
+import { Child } from "../../../support/harness/child.ts";
 
 /** The runtime of a pod's program. */
 export type Runtime = "deno" | "node";

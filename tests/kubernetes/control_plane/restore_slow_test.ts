@@ -1,9 +1,9 @@
 /** Restores Leases on a real API server, with the commands of the manual. */
 
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { Service } from "../../witness/service.ts";
 import { findKubectl, kubectlFlags, LEASES, makePodAccess, planeTest, skip } from "./plane.ts";

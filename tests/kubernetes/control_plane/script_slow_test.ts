@@ -1,6 +1,6 @@
 import { assert, assertMatch } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
-import { commandsLike } from "../../doc_pages.ts";
+import { capture } from "../../../support/base/process.ts";
+import { commandsLike } from "../../../support/harness/doc_pages.ts";
 import { BINARIES, skip } from "./plane.ts";
 
 const NAME = "the documented script starts one and stops it";

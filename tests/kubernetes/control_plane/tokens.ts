@@ -6,8 +6,8 @@
 
 import { assert, assertEquals, assertGreater, assertMatch, assertRejects } from "@std/assert";
 import { TOKEN } from "../../../src/kubernetes/labels.ts";
-import type { Json } from "../../support/kubernetes/admin_client.ts";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import type { Json } from "../../../support/kubernetes/admin_client.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { Proxy } from "../proxy.ts";
 import { allow, LEASES, makeNamespace, makePodAccess } from "./plane.ts";
 import { type Line, type Pod, PodStarter, type Runtime } from "./pods.ts";

@@ -8,7 +8,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { PermissionError, WitnessError } from "../../../src/base/errors.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
-import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
 import { LEASES, makePodAccess, type Mount } from "./plane.ts";
 import { eventually } from "../cluster/eventually.ts";
 

@@ -7,14 +7,15 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { obtainPrograms } from "../../support/kubernetes/pods/programs.ts";
-import { runInSandbox } from "../../support/kubernetes/pods/sandbox.ts";
+import { currentNpm } from "../../../scripts/build_npm.ts";
+import { obtainPrograms } from "../../../support/kubernetes/pods/programs.ts";
+import { runInSandbox } from "../../../support/kubernetes/pods/sandbox.ts";
 import { available, skip } from "../control_plane/plane.ts";
 import type { Outcome } from "./play.ts";
 import { SCENES } from "./scenes.ts";
 
 const NAME = "no lead, shard or job overlaps the lead of a pod with client-go";
-const programs = await available(() => obtainPrograms(["leases", "endpoints"]));
+const programs = await available(() => obtainPrograms(["leases", "endpoints"], currentNpm));
 
 async function playAll(): Promise<Outcome[]> {
   const file = await Deno.makeTempFile({ prefix: "democracy_outcomes_" });

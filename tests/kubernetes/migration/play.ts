@@ -4,12 +4,12 @@
  * @module
  */
 
-import { sleep } from "../../support/harness/waiting.ts";
-import { ControlPlane } from "../../support/kubernetes/control_plane.ts";
-import { Fleet } from "../../support/kubernetes/pods/fleet.ts";
-import { overlaps } from "../../support/kubernetes/pods/pod.ts";
-import type { Programs } from "../../support/kubernetes/pods/programs.ts";
-import { clientGoPods, democracyPods, LOCK } from "../../support/kubernetes/pods/templates.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
+import { Fleet } from "../../../support/kubernetes/pods/fleet.ts";
+import { overlaps } from "../../../support/kubernetes/pods/pod.ts";
+import type { Programs } from "../../../support/kubernetes/pods/programs.ts";
+import { clientGoPods, democracyPods, LOCK } from "../../../support/kubernetes/pods/templates.ts";
 import { type Scene, SCENES } from "./scenes.ts";
 
 /** What a scene has shown. */

@@ -5,10 +5,10 @@
  * @module
  */
 
-import { sleep } from "../../support/harness/waiting.ts";
-import { eventually, type Fleet } from "../../support/kubernetes/pods/fleet.ts";
-import type { LockResource } from "../../support/kubernetes/pods/programs.ts";
-import type { Template } from "../../support/kubernetes/pods/templates.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
+import { eventually, type Fleet } from "../../../support/kubernetes/pods/fleet.ts";
+import type { LockResource } from "../../../support/kubernetes/pods/programs.ts";
+import type { Template } from "../../../support/kubernetes/pods/templates.ts";
 
 /** An empty fleet, and its two releases. */
 export interface Stage {

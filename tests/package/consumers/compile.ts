@@ -7,7 +7,7 @@
 import { cpSync, readdirSync } from "node:fs";
 import ts from "typescript";
 import type { Folder } from "../../repository_copy.ts";
-import { runJobs } from "../../support/harness/lanes.ts";
+import { runJobs } from "../../../support/harness/lanes.ts";
 import { install, type Project, runIn } from "../releases/projects.ts";
 
 const PROGRAMS = new URL("programs", import.meta.url);

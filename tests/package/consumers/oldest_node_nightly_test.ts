@@ -2,9 +2,9 @@
 
 import { assertEquals } from "@std/assert";
 import manifest from "../../../package.json" with { type: "json" };
-import { capture } from "../../../scripts/base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime } from "../../../support/base/runtimes.ts";
 import { consumerBreaks, CONSUMERS, consumersProject } from "./compile.ts";
 
 const LATE_READ = `

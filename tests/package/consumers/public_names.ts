@@ -5,7 +5,7 @@
  */
 
 import ts from "typescript";
-import { PACKAGE } from "../../support/harness/packages.ts";
+import { PACKAGE } from "../../../support/harness/packages.ts";
 import type { Project } from "../releases/projects.ts";
 import { programOf } from "./compile.ts";
 

@@ -9,10 +9,10 @@ import { labelOf } from "../../../scripts/bench/peers/contender.ts";
 import type { Row } from "../../../scripts/bench/peers/outcome.ts";
 import { parseRecoveryArguments } from "../../../scripts/bench/recovery/arguments.ts";
 import { parseSchedulesArguments } from "../../../scripts/bench/schedules/arguments.ts";
-import { follow, mustRun } from "../../../scripts/base/process.ts";
-import { SMOKE_NOTICE } from "../../support/harness/smoke.ts";
-import { runJobs } from "../../support/harness/lanes.ts";
-import { commandsLike } from "../../doc_pages.ts";
+import { follow, mustRun } from "../../../support/base/process.ts";
+import { SMOKE_NOTICE } from "../../../support/harness/smoke.ts";
+import { runJobs } from "../../../support/harness/lanes.ts";
+import { commandsLike } from "../../../support/harness/doc_pages.ts";
 import { repositoryCopy } from "../../repository_copy.ts";
 import { skipIf } from "../../tools.ts";
 

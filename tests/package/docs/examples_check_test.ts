@@ -11,15 +11,15 @@ import { parseRecoveryArguments } from "../../../scripts/bench/recovery/argument
 import { parseKubernetesArguments } from "../../../scripts/bench/kubernetes/arguments.ts";
 import { parseSchedulesArguments } from "../../../scripts/bench/schedules/arguments.ts";
 import { parseArguments as parseDemo } from "../../../scripts/demo.ts";
-import { capture, ROOT } from "../../../scripts/base/process.ts";
+import { capture, ROOT } from "../../../support/base/process.ts";
 import { parseArguments as parseSimulate } from "../../../scripts/simulate.ts";
-import { parseScale } from "../../support/simulate/scale/arguments.ts";
+import { parseScale } from "../../../support/simulate/scale/arguments.ts";
 import { select } from "../../../scripts/test.ts";
 import { modulesIn } from "../../../scripts/test/groups.ts";
 import { optionsOf } from "../../../src/cli/settings/flags.ts";
 import { MANIFEST_SETTINGS } from "../../../src/cli/settings/manifest_settings.ts";
 import * as cli from "../../../src/cli/settings/settings.ts";
-import { type Block, docBlock, docBlocks, docCommands, readPages } from "../../doc_pages.ts";
+import { type Block, docBlock, docBlocks, docCommands, readPages } from "../../../support/harness/doc_pages.ts";
 import { readExample } from "../../examples.ts";
 
 /** The language and beginning that each call of `docBlock` in the tests asks for. */

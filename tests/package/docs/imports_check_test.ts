@@ -3,9 +3,9 @@
 import { assert, assertEquals } from "@std/assert";
 import ts from "typescript";
 import config from "../../../deno.json" with { type: "json" };
-import { GUIDES } from "../../../scripts/npm/documents.ts";
-import { docBlocks } from "../../doc_pages.ts";
-import { ROOT } from "../../../scripts/base/process.ts";
+import { GUIDES } from "../../../support/base/pages.ts";
+import { docBlocks } from "../../../support/harness/doc_pages.ts";
+import { ROOT } from "../../../support/base/process.ts";
 
 /** Parses one module, without its imports or any globals, so that a name resolves only if the module binds it. */
 function parse(text: string): { file: ts.SourceFile; checker: ts.TypeChecker } {

@@ -2,9 +2,10 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { dirname, relative } from "node:path/posix";
-import { capture, ROOT } from "../../../scripts/base/process.ts";
-import { documentPaths, pagePaths } from "../../../scripts/npm/documents.ts";
-import { packingDeno } from "../../../scripts/npm/runtimes.ts";
+import { capture, ROOT } from "../../../support/base/process.ts";
+import { pagePaths } from "../../../support/base/pages.ts";
+import { documentPaths } from "../../../scripts/npm/documents.ts";
+import { packingDeno } from "../../../support/base/runtimes.ts";
 import { jsrFiles } from "../../../scripts/release/jsr.ts";
 import { examplePaths } from "../../examples.ts";
 import { brokenLinks } from "../npm/suite/links.mjs";

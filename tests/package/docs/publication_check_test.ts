@@ -1,8 +1,8 @@
 /** The edits that CONTRIBUTING.md lists for the first publication fit today's pages, and are complete. */
 
 import { assert, assertEquals } from "@std/assert";
-import { ROOT } from "../../../scripts/base/process.ts";
-import { readPages } from "../../doc_pages.ts";
+import { ROOT } from "../../../support/base/process.ts";
+import { readPages } from "../../../support/harness/doc_pages.ts";
 
 const [, SECTION] = Deno.readTextFileSync(`${ROOT}/.github/CONTRIBUTING.md`).split("### The manual's edits\n");
 

@@ -1,7 +1,7 @@
 /** What the README must keep, although other pages have it too. */
 
 import { assert, assertEquals } from "@std/assert";
-import { docBlocks, readPages } from "../../doc_pages.ts";
+import { docBlocks, readPages } from "../../../support/harness/doc_pages.ts";
 
 const readme = (await readPages()).get("README.md").replaceAll(/\s+/gu, " ");
 

@@ -1,11 +1,11 @@
 /** Runs the documented tasks. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { capture, follow, ROOT, type RunOptions } from "../../../scripts/base/process.ts";
-import { until } from "../../support/harness/waiting.ts";
-import { parseScale } from "../../support/simulate/scale/arguments.ts";
-import { EXPERIMENTS } from "../../support/simulate/scale/experiments.ts";
-import { commandsLike } from "../../doc_pages.ts";
+import { capture, follow, ROOT, type RunOptions } from "../../../support/base/process.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { parseScale } from "../../../support/simulate/scale/arguments.ts";
+import { EXPERIMENTS } from "../../../support/simulate/scale/experiments.ts";
+import { commandsLike } from "../../../support/harness/doc_pages.ts";
 import { repositoryCopy } from "../../repository_copy.ts";
 
 const LIMIT = 240_000;

@@ -2,7 +2,7 @@
 
 import { dirname } from "node:path";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime, runtimeAt } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime, runtimeAt } from "../../../support/base/runtimes.ts";
 import { createProject, installByDeno, testFile } from "./project.ts";
 
 const BUNDLERS = ["rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5"];

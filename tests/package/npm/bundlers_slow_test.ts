@@ -1,8 +1,9 @@
 /** The npm package with bundlers, and beside other packages. */
 
-import { INLINED, rangesOf, readConfig } from "../../../scripts/npm/manifest.ts";
-import { runtimeAt } from "../../../scripts/npm/runtimes.ts";
-import { installPackages } from "../../support/harness/packages.ts";
+import { readConfig } from "../../../support/base/config.ts";
+import { INLINED, rangesOf } from "../../../scripts/npm/manifest.ts";
+import { runtimeAt } from "../../../support/base/runtimes.ts";
+import { installPackages } from "../../../support/harness/packages.ts";
 import { createProject, emptyProject, installByDeno, testFile } from "./project.ts";
 
 const BUNDLERS = ["esbuild@^0.28", "webpack@^5"];

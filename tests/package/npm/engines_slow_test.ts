@@ -5,7 +5,7 @@ import { readdirSync } from "node:fs";
 import { minVersion, satisfies } from "npm:semver@7";
 import manifest from "../../../package.json" with { type: "json" };
 import { temporaryFolder } from "../../repository_copy.ts";
-import { installPackages } from "../../support/harness/packages.ts";
+import { installPackages } from "../../../support/harness/packages.ts";
 
 Deno.test("the newest version of each dependency supports the oldest Node that the package does", async () => {
   using folder = temporaryFolder();

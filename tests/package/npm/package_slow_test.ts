@@ -1,6 +1,6 @@
 /** The npm package in the local Node. */
 
-import { runtimeAt } from "../../../scripts/npm/runtimes.ts";
+import { runtimeAt } from "../../../support/base/runtimes.ts";
 import { createProject, testFile, testRuntimes } from "./project.ts";
 
 const node = await runtimeAt("Node", "node");

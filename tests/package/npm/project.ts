@@ -7,12 +7,12 @@
 import { assert } from "@std/assert";
 import { cpSync } from "node:fs";
 import { currentNpm } from "../../../scripts/build_npm.ts";
-import { INSTALL, NPM, type Runtime } from "../../../scripts/npm/runtimes.ts";
+import { INSTALL, NPM, type Runtime } from "../../../support/base/runtimes.ts";
 import { runTestProcess } from "../../../scripts/test/test_process.ts";
 import { writeExamples } from "../../examples.ts";
-import { installWith } from "../../support/harness/packages.ts";
-import { LOOPBACK_ONLY, mustRun, ROOT } from "../../../scripts/base/process.ts";
-import { missingServer, startPostgres, startRedis } from "../../support/harness/servers.ts";
+import { installWith } from "../../../support/harness/packages.ts";
+import { LOOPBACK_ONLY, mustRun, ROOT } from "../../../support/base/process.ts";
+import { missingServer, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 
 /** The packed package. `DEMOCRACY_TARBALL` gives the absolute path of one that is already built, such as dnt's. */
 export const TARBALL: string = Deno.env.get("DEMOCRACY_TARBALL") ?? await currentNpm();

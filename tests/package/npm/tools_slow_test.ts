@@ -1,8 +1,8 @@
 /** The npm package with TypeScript, Jest, Yarn, the Dockerfile and the linters of packages. */
 
-import { runtimeAt } from "../../../scripts/npm/runtimes.ts";
-import { installPackages, installWith } from "../../support/harness/packages.ts";
-import { mustRun } from "../../../scripts/base/process.ts";
+import { runtimeAt } from "../../../support/base/runtimes.ts";
+import { installPackages, installWith } from "../../../support/harness/packages.ts";
+import { mustRun } from "../../../support/base/process.ts";
 import { createProject, emptyProject, installByDeno, TARBALL, testFile } from "./project.ts";
 
 const node = await runtimeAt("Node", "node");

@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { fetchRuntime } from "../../../support/base/runtimes.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { Project, withPattern } from "./project.ts";
 import { holdReport, terminateInReport } from "./shutdown.ts";
 

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { ClosedError } from "../../../mod.ts";
 import * as jobs from "../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 
 const AsyncFunction = (async () => {}).constructor;
 const START = await docBlock("js", "// shop.mjs");

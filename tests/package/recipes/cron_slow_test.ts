@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { Project, withPattern } from "./project.ts";
 import { assertHandsOver, holdReport, terminateInReport } from "./shutdown.ts";
 

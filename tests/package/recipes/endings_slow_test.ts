@@ -1,9 +1,9 @@
 /** How the recipes behave when a lead or a connection ends. The tests in `endings` run in Node and in Deno. */
 
 import { assert } from "@std/assert";
-import { docBlock } from "../../doc_pages.ts";
-import { capture, LOOPBACK_ONLY, ROOT } from "../../../scripts/base/process.ts";
-import { missingServer, startPostgres } from "../../support/harness/servers.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { capture, LOOPBACK_ONLY, ROOT } from "../../../support/base/process.ts";
+import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { skipIf } from "../../tools.ts";
 import { Project } from "./project.ts";
 

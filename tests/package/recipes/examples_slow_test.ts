@@ -1,11 +1,11 @@
 /** The split into web and worker processes, the small programs with jobs, and the Compose file. */
 
 import { assert, assertRejects } from "@std/assert";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { copyExample } from "../../examples.ts";
-import { mustRun, ROOT } from "../../../scripts/base/process.ts";
-import { freePort } from "../../support/harness/servers.ts";
-import { sleep } from "../../support/harness/waiting.ts";
+import { mustRun, ROOT } from "../../../support/base/process.ts";
+import { freePort } from "../../../support/harness/servers.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { toolTest } from "../../tools.ts";
 import { assertExitsOnFailure, assertRefusesLocal } from "./failure.ts";
 import { Project, withPattern } from "./project.ts";

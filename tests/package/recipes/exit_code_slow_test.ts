@@ -2,10 +2,10 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { pathToFileURL } from "node:url";
-import { capture, ROOT } from "../../../scripts/base/process.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { capture, ROOT } from "../../../support/base/process.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { STEADY } from "../../support/harness/members.ts";
+import { STEADY } from "../../../support/harness/members.ts";
 
 const HOOK = await docBlock("js", "// Ends the process at the first failure.");
 const SOURCE = pathToFileURL(ROOT).href;

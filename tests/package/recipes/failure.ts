@@ -6,8 +6,8 @@
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { existsSync } from "node:fs";
-import { ROOT } from "../../../scripts/base/process.ts";
-import { freePort } from "../../support/harness/servers.ts";
+import { ROOT } from "../../../support/base/process.ts";
+import { freePort } from "../../../support/harness/servers.ts";
 import type { Project } from "./project.ts";
 
 /** Runs Node so that SIGUSR2 makes its member fail. */

@@ -1,11 +1,11 @@
 /** Runs examples/http as in two terminals. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { copyExample, readExample } from "../../examples.ts";
-import { capture, LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
+import { capture, LOOPBACK_ONLY } from "../../../support/base/process.ts";
 import { eventually } from "../../kubernetes/cluster/eventually.ts";
-import { freePort } from "../../support/harness/servers.ts";
+import { freePort } from "../../../support/harness/servers.ts";
 import { assertExitsOnFailure, assertRefusesLocal } from "./failure.ts";
 import { Project } from "./project.ts";
 

@@ -1,9 +1,9 @@
 /** Runs the programs of docs/http.md as two replicas of one service, with the packed package. */
 
 import { assertEquals } from "@std/assert";
-import { docBlock } from "../../doc_pages.ts";
-import { capture, LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
-import { freePort } from "../../support/harness/servers.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { capture, LOOPBACK_ONLY } from "../../../support/base/process.ts";
+import { freePort } from "../../../support/harness/servers.ts";
 import { Project } from "./project.ts";
 
 const DENO = [Deno.execPath(), "run", "--quiet", "-A"];

@@ -1,10 +1,10 @@
 /** Runs the real migration tools with the commands and settings of the manual's tables. */
 
 import { assert, assertMatch, assertStringIncludes } from "@std/assert";
-import { docBlock } from "../../doc_pages.ts";
-import { startMysql } from "../../support/harness/mysql_servers.ts";
-import { ROOT } from "../../../scripts/base/process.ts";
-import { missingServer, startPostgres } from "../../support/harness/servers.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { startMysql } from "../../../support/harness/mysql_servers.ts";
+import { ROOT } from "../../../support/base/process.ts";
+import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { Project } from "./project.ts";
 
 const DIALECTS = { postgres: "postgresql", mysql: "mysql" };

@@ -1,8 +1,8 @@
 /** The installed package reaches MariaDB from Node, over TLS. */
 
 import { assertStringIncludes } from "@std/assert";
-import { startTlsMariadb } from "../../support/harness/mysql_servers.ts";
-import { missingServer } from "../../support/harness/servers.ts";
+import { startTlsMariadb } from "../../../support/harness/mysql_servers.ts";
+import { missingServer } from "../../../support/harness/servers.ts";
 import { Project } from "./project.ts";
 
 /** Swaps without closing anything, so it ends only if idle connections let it. */

@@ -1,6 +1,6 @@
 /** The function of docs/recipes.md for work at each release. */
 
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 
 const JOBS = new URL("../../../src/jobs/mod.ts", import.meta.url).href;
 const RECIPE = (await docBlock("ts", "// once_per_release.ts")).replace("@polis/democracy/jobs", JOBS);

@@ -3,10 +3,10 @@
 import { assert, assertEquals, assertLess, assertMatch, assertRejects } from "@std/assert";
 import { jobAdmin, JobError, runOnce, schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { memoryLease } from "../../kubernetes/memory_lease.ts";
-import { collecting } from "../../support/harness/logged.ts";
-import { quiet } from "../../support/harness/members.ts";
+import { collecting } from "../../../support/harness/logged.ts";
+import { quiet } from "../../../support/harness/members.ts";
 import { env, oncePerRelease, warnings } from "./once_per_release.ts";
 
 const DAY = 86_400_000;

@@ -12,10 +12,10 @@ import { dirname } from "node:path";
 import process from "node:process";
 import { currentNpm } from "../../../scripts/build_npm.ts";
 import { copyExample } from "../../examples.ts";
-import { installWith } from "../../support/harness/packages.ts";
-import { capture, LOOPBACK_ONLY, mustRun, ROOT } from "../../../scripts/base/process.ts";
-import { until } from "../../support/harness/waiting.ts";
-import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
+import { installWith } from "../../../support/harness/packages.ts";
+import { capture, LOOPBACK_ONLY, mustRun, ROOT } from "../../../support/base/process.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { INSTALL, NPM } from "../../../support/base/runtimes.ts";
 
 /** How long a busy machine may take to compile, or `Deno.cron` to fire, in ms. */
 const MAX_WAIT = 180_000;

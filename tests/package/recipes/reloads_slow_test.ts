@@ -1,7 +1,7 @@
 /** The start-up hooks of the frameworks' examples, when a development server calls them for several edits at once. */
 
 import { assertEquals } from "@std/assert";
-import { ROOT } from "../../../scripts/base/process.ts";
+import { ROOT } from "../../../support/base/process.ts";
 import { Project } from "./project.ts";
 
 const HOOKS = [

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { assert, assertEquals } from "@std/assert";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { docBlock } from "../../doc_pages.ts";
-import { quiet } from "../../support/harness/members.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { quiet } from "../../../support/harness/members.ts";
 
 const RECIPE = await docBlock("js", "// sync_tenants.mjs");
 const TENANTS = ["a", "b", "c", "d"];

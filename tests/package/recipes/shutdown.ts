@@ -6,7 +6,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { ChildProcess } from "node:child_process";
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { Project, Step } from "./project.ts";
 
 /** Makes the next report go on until {@linkcode terminateInReport} ends it. */

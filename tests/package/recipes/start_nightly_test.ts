@@ -5,8 +5,8 @@ import { cpSync, existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { examplePaths } from "../../examples.ts";
 import { repositoryCopy } from "../../repository_copy.ts";
-import { ROOT } from "../../../scripts/base/process.ts";
-import { freePort, missingServer, startPostgres } from "../../support/harness/servers.ts";
+import { ROOT } from "../../../support/base/process.ts";
+import { freePort, missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { skipIf } from "../../tools.ts";
 import { Project } from "./project.ts";
 

@@ -3,10 +3,10 @@
 import { assertEquals } from "@std/assert";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { Child } from "../../support/harness/child.ts";
-import { ROOT } from "../../../scripts/base/process.ts";
-import { LACKS } from "../../support/harness/system.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { ROOT } from "../../../support/base/process.ts";
+import { LACKS } from "../../../support/harness/system.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";
 
 /** As in npm, the package's folder appears before the install is complete. An install waits for the file `go`. */

@@ -5,11 +5,11 @@
  */
 
 import { assert, assertMatch } from "@std/assert";
-import { capture, LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
-import { freePort, missingServer } from "../../support/harness/servers.ts";
+import { capture, LOOPBACK_ONLY } from "../../../support/base/process.ts";
+import { freePort, missingServer } from "../../../support/harness/servers.ts";
 import { readExample } from "../../examples.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { startTlsPostgres, startTlsRedis } from "../../support/harness/tls_servers.ts";
+import { startTlsPostgres, startTlsRedis } from "../../../support/harness/tls_servers.ts";
 import { Project } from "./project.ts";
 import { skipIf } from "../../tools.ts";
 

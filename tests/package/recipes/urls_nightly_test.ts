@@ -1,6 +1,6 @@
 /** A store's URL in Bun, with webpack and in Next.js. */
 
-import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime } from "../../../support/base/runtimes.ts";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { testUrls } from "./urls.ts";
 

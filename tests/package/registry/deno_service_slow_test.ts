@@ -2,12 +2,12 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import config from "../../../deno.json" with { type: "json" };
-import { commandsLike, docBlock } from "../../doc_pages.ts";
+import { commandsLike, docBlock } from "../../../support/harness/doc_pages.ts";
 import { readExample } from "../../examples.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { capture, follow, mustRun } from "../../../scripts/base/process.ts";
-import { freePort } from "../../support/harness/servers.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { capture, follow, mustRun } from "../../../support/base/process.ts";
+import { freePort } from "../../../support/harness/servers.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { startRegistry } from "./registry.ts";
 
 /** The registry on loopback takes the place of JSR, so the real @std/log runs only if this is a file URL. */

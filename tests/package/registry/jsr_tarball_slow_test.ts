@@ -6,8 +6,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
 import config from "../../../deno.json" with { type: "json" };
 import { temporaryFolder } from "../../repository_copy.ts";
-import { installPackages } from "../../support/harness/packages.ts";
-import { capture, LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
+import { installPackages } from "../../../support/harness/packages.ts";
+import { capture, LOOPBACK_ONLY } from "../../../support/base/process.ts";
 import { published } from "./registry.ts";
 
 const LITERAL_IMPORT = /(?<=\bfrom ?"|\bimport ?"|\bimport\(")(?:\.\.?\/|npm:)[^"]+(?="[;)])/gu;

@@ -1,15 +1,15 @@
 import { readdirSync } from "node:fs";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
-import { packingDeno } from "../../../scripts/npm/runtimes.ts";
+import { capture } from "../../../support/base/process.ts";
+import { packingDeno } from "../../../support/base/runtimes.ts";
 import { jsrFiles, stageJsr } from "../../../scripts/release/jsr.ts";
 import config from "../../../deno.json" with { type: "json" };
-import { commandsLike } from "../../doc_pages.ts";
+import { commandsLike } from "../../../support/harness/doc_pages.ts";
 import { toolTest } from "../../tools.ts";
 import { publishByHand, TERMINAL } from "./by_hand.ts";
 import { type Registry, startRegistry } from "./registry.ts";
-import { STEADY } from "../../support/harness/members.ts";
-import { sendSignal } from "../../../scripts/base/signals.ts";
+import { STEADY } from "../../../support/harness/members.ts";
+import { sendSignal } from "../../../support/base/signals.ts";
 
 const { name, version } = JSON.parse(await Deno.readTextFile(new URL("../../../deno.json", import.meta.url)));
 

@@ -5,7 +5,7 @@
  */
 
 import { existsSync, readdirSync } from "node:fs";
-import { mustRun } from "../../../scripts/base/process.ts";
+import { mustRun } from "../../../support/base/process.ts";
 import { LAST_RELEASE } from "../../../scripts/release/releases.ts";
 import { fenceFixtureOf, writeFenceRows } from "./fence_rows.ts";
 import { fixturePath } from "./fixtures.ts";

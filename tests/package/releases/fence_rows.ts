@@ -5,7 +5,7 @@
  */
 
 import { ok } from "node:assert";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { readFixture, writeFixture } from "./fixtures.ts";
 import { type Project, runIn, type Visitors } from "./projects.ts";
 import type { Kind } from "../../../scripts/release/releases.ts";

@@ -5,7 +5,7 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { capture, mustRun } from "../../../scripts/base/process.ts";
+import { capture, mustRun } from "../../../support/base/process.ts";
 import { type Folder, temporaryFolder } from "../../repository_copy.ts";
 
 /** Returns why this checkout lacks the releases, if so. */

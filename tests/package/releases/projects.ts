@@ -7,12 +7,12 @@
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, rmSync } from "node:fs";
 import { currentNpm } from "../../../scripts/build_npm.ts";
-import { readConfig } from "../../../scripts/npm/manifest.ts";
-import { cacheHome, lockFolder } from "../../../scripts/base/cache.ts";
-import { capture, LOOPBACK_ONLY, type RunResult } from "../../../scripts/base/process.ts";
-import { installPackages, installWith, linkPackages, PACKAGE } from "../../support/harness/packages.ts";
+import { readConfig } from "../../../support/base/config.ts";
+import { cacheHome, lockFolder } from "../../../support/base/cache.ts";
+import { capture, LOOPBACK_ONLY, type RunResult } from "../../../support/base/process.ts";
+import { installPackages, installWith, linkPackages, PACKAGE } from "../../../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../../repository_copy.ts";
-import { Child } from "../../support/harness/child.ts";
+import { Child } from "../../../support/harness/child.ts";
 import { treeOf } from "./history.ts";
 
 /** The stores' drivers, and what the sources of the releases import. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { readFixture, writeFixture } from "./fixtures.ts";
 import { POLL, type Project, type Visitors } from "./projects.ts";
 import { type Firing, PERIOD, RecordedMember, type Settings } from "./recorded_member.ts";

@@ -18,10 +18,10 @@ import {
 } from "node:fs";
 import { hostname } from "node:os";
 import { dirname } from "node:path";
-import { startMongodb } from "../../support/harness/mongodb_servers.ts";
-import { startMariadb } from "../../support/harness/mysql_servers.ts";
-import { S3_LOGIN, startMinio } from "../../support/harness/s3_servers.ts";
-import { missingServer, type Server, startPostgres, startRedis } from "../../support/harness/servers.ts";
+import { startMongodb } from "../../../support/harness/mongodb_servers.ts";
+import { startMariadb } from "../../../support/harness/mysql_servers.ts";
+import { S3_LOGIN, startMinio } from "../../../support/harness/s3_servers.ts";
+import { missingServer, type Server, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import { FakeApiServer, type Json } from "../../kubernetes/fake/api_server.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import type { Kind } from "../../../scripts/release/releases.ts";

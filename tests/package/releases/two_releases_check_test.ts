@@ -2,7 +2,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { LAST_RELEASE } from "../../../scripts/release/releases.ts";
-import { quiet } from "../../support/harness/members.ts";
+import { quiet } from "../../../support/harness/members.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { POLL, type Project, Running } from "./projects.ts";
 

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import config from "../../../deno.json" with { type: "json" };
 import { whyTaken } from "../../../scripts/release/checks.ts";
-import { ROOT } from "../../../scripts/base/process.ts";
+import { ROOT } from "../../../support/base/process.ts";
 import { LAST_RELEASE, RELEASES } from "../../../scripts/release/releases.ts";
 
 const NUMBERED = RELEASES.slice(1);

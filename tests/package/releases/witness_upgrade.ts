@@ -4,9 +4,9 @@
  * @module
  */
 
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { QUICK } from "../../support/harness/members.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { QUICK } from "../../../support/harness/members.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { POLL, type Project } from "./projects.ts";
 import { type Firing, PERIOD, RecordedMember } from "./recorded_member.ts";

@@ -1,7 +1,7 @@
 /** Makes each change of the table in docs/changes.md to a running service, in virtual time. */
 
 import { assert, assertEquals, assertGreater, assertLess, assertNotEquals } from "@std/assert";
-import { readPages } from "../../doc_pages.ts";
+import { readPages } from "../../../support/harness/doc_pages.ts";
 import { addresses, addressOf, Service } from "./service.ts";
 
 const [OLD, NEW] = ["a".repeat(32), "b".repeat(32)];

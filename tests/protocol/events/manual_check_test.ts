@@ -1,7 +1,7 @@
 /** Holds the times without a leader that the manual gives against the table. */
 
 import { assert, assertEquals, assertLessOrEqual, assertThrows } from "@std/assert";
-import { readPages } from "../../doc_pages.ts";
+import { readPages } from "../../../support/harness/doc_pages.ts";
 import { cellsIn, figuresOf, roundSeconds, TABLE_FILE } from "./table.ts";
 
 const pages = await readPages();

@@ -1,8 +1,8 @@
 /** Turns a placement into the plan of a simulated world. */
 
 import { sealingOf } from "../../../src/worker/member_config.ts";
-import { clusterPlan, weatherOf } from "../../support/simulate/scale/cluster_plan.ts";
-import { PROMPT_SERVICE } from "../../support/simulate/world/witness_plan.ts";
+import { clusterPlan, weatherOf } from "../../../support/simulate/scale/cluster_plan.ts";
+import { PROMPT_SERVICE } from "../../../support/simulate/world/witness_plan.ts";
 
 /** The machines of all placements, and as many that are free at first. */
 const MACHINES = "abcdevwxyz";

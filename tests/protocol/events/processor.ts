@@ -3,7 +3,7 @@
  * so each needless datagram delays all later ones. Times are in ms.
  */
 
-import { weatherOf } from "../../support/simulate/scale/cluster_plan.ts";
+import { weatherOf } from "../../../support/simulate/scale/cluster_plan.ts";
 import type { Service } from "./service.ts";
 
 /** The time for which the delay stays the same. */

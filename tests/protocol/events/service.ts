@@ -2,10 +2,10 @@
 
 import { DEFAULT_ELECTION } from "../../../src/core/message/message.ts";
 import * as core from "../../../src/core/step.ts";
-import { weatherOf } from "../../support/simulate/scale/cluster_plan.ts";
-import { Fleet } from "../../support/simulate/world/fleet.ts";
-import { Random } from "../../support/simulate/world/random.ts";
-import { World } from "../../support/simulate/world/world.ts";
+import { weatherOf } from "../../../support/simulate/scale/cluster_plan.ts";
+import { Fleet } from "../../../support/simulate/world/fleet.ts";
+import { Random } from "../../../support/simulate/world/random.ts";
+import { World } from "../../../support/simulate/world/world.ts";
 import { Costs } from "./costs.ts";
 import { planOf } from "./plan.ts";
 

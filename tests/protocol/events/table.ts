@@ -1,6 +1,6 @@
 /** Rounds the costs of the events, and writes and reads the text of the table. */
 
-import { table } from "../../support/harness/table.ts";
+import { table } from "../../../support/harness/table.ts";
 import { EVENTS } from "./events.ts";
 import { PARTS } from "./placements.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { recordStatusOf } from "../../support/harness/kernel.ts";
+import { recordStatusOf } from "../../../support/harness/kernel.ts";
 import type { Candidacy, HeldAnswers, LeaseState, PeerClaim } from "../../../src/core/lease/mod.ts";
 import type { Answer, Request, TermId, Vote } from "../../../src/core/message/message.ts";
 import type { RecordStatus } from "../../../src/core/message/record.ts";

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { programOf } from "../../../scripts/tidy/program.ts";
-import { ROOT } from "../../../scripts/base/process.ts";
+import { ROOT } from "../../../support/base/process.ts";
 
 const HEAD = `
 import { createContext, insertEffect } from "../context.ts";

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { startKernel } from "../../support/harness/kernel.ts";
-import { Views } from "../../support/harness/views.ts";
+import { startKernel } from "../../../support/harness/kernel.ts";
+import { Views } from "../../../support/harness/views.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Ends, List, MemberConfig } from "../../../src/core/input.ts";
 import * as leaseEntry from "../../../src/core/lease/mod.ts";

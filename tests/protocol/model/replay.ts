@@ -6,7 +6,7 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { given, recordStatusOf, startKernel } from "../../support/harness/kernel.ts";
+import { given, recordStatusOf, startKernel } from "../../../support/harness/kernel.ts";
 import type { Instant, Ticket } from "../../../src/core/input.ts";
 import * as lease from "../../../src/core/lease/mod.ts";
 import { newRecordStatus } from "../../../src/core/message/blank.ts";

@@ -11,7 +11,7 @@ import {
 } from "@std/assert";
 import { ClosedError, HandOverError } from "../../../mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, INTERVAL, KINDS, serve, TIMEOUT, working } from "./kinds.ts";
 
 /** A few round trips of the network in memory, in ms. */

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertGreaterOrEqual, assertLess, assertStringInc
 import { onLeader } from "../../../src/http/mod.ts";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, INTERVAL, KINDS, serve, TIMEOUT } from "./kinds.ts";
 
 const PATIENCE = 10_000;

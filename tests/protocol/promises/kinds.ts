@@ -1,7 +1,7 @@
 /** The three kinds of election behind one interface, so that each test holds for all of them. */
 
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 
 export const TIMEOUT = 1000;
 export const INTERVAL = 200;

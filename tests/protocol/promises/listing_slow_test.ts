@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch } from "@std/assert";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, serve, TIMEOUT } from "./kinds.ts";
 
 const SHAPES = {

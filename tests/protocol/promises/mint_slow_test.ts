@@ -11,7 +11,7 @@ import {
 } from "@std/assert";
 import { kubernetesLease } from "../../../src/kubernetes/mod.ts";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, KINDS, serve, TIMEOUT } from "./kinds.ts";
 
 const DEADLINE = 5000;

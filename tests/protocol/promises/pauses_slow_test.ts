@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertGreater, assertLess, assertMatch, assertRejects } from "@std/assert";
 import { clusterOf, today } from "../virtual_cluster.ts";
 import { fleet } from "../witness/fleet.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 
 Deno.test("a lone member says once in ten minutes that a pause has cost its leads", async () => {
   await using cluster = clusterOf();

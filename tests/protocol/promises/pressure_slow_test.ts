@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, TIMEOUT } from "./kinds.ts";
 
 function enter(member, count) {

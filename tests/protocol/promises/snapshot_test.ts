@@ -8,7 +8,7 @@ import { readOrigin } from "../../../src/wire/notice.ts";
 import { onPlatform } from "../../../src/host/platform.ts";
 import { localPorts } from "../../../src/ipc/port.ts";
 import { serve } from "../../../src/worker/serve.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { TIMEOUT } from "./kinds.ts";
 
 const SECRET = "a secret that is long enough for anybody";

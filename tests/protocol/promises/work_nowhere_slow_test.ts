@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, TIMEOUT } from "./kinds.ts";
 
 const untilAborted = ({ signal }) => aborted(signal);

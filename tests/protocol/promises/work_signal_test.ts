@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
-import { docBlock } from "../../doc_pages.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, KINDS, serve, TIMEOUT } from "./kinds.ts";
 
 const scopeOf = (kind) => ({ election: kind === "default" ? undefined : "job" });

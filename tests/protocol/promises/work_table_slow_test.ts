@@ -9,7 +9,7 @@ import { WhileLeading } from "../../../src/nestjs/decorators.ts";
 import { findMarked } from "../../../src/nestjs/marks.ts";
 import { startMarked } from "../../../src/nestjs/start.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { aborted, TIMEOUT } from "./kinds.ts";
 
 /** Each calls `stop` when it has stopped. `failure` rejects if the test wants the work to throw. */

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
-import { clusterPlan, INTERVAL, TIMEOUT, weatherOf } from "../../support/simulate/scale/cluster_plan.ts";
-import { Stage } from "../../support/simulate/scale/stage.ts";
-import { World } from "../../support/simulate/world/world.ts";
+import { clusterPlan, INTERVAL, TIMEOUT, weatherOf } from "../../../support/simulate/scale/cluster_plan.ts";
+import { Stage } from "../../../support/simulate/scale/stage.ts";
+import { World } from "../../../support/simulate/world/world.ts";
 import * as core from "../../../src/core/step.ts";
 
 type Cluster = Stage<core.MemberState>;

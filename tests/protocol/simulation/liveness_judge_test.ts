@@ -2,11 +2,11 @@
 
 import { assertThrows } from "@std/assert";
 import * as core from "../../../src/core/step.ts";
-import { Failure } from "../../support/simulate/checkers/failure.ts";
-import { Liveness } from "../../support/simulate/checkers/liveness.ts";
-import { planOf } from "../../support/simulate/faults/seed_plan.ts";
-import { carryOf } from "../../support/simulate/world/carry.ts";
-import { World } from "../../support/simulate/world/world.ts";
+import { Failure } from "../../../support/simulate/checkers/failure.ts";
+import { Liveness } from "../../../support/simulate/checkers/liveness.ts";
+import { planOf } from "../../../support/simulate/faults/seed_plan.ts";
+import { carryOf } from "../../../support/simulate/world/carry.ts";
+import { World } from "../../../support/simulate/world/world.ts";
 
 /** Every 25th seed has a calm network. */
 const PLAN = { ...planOf(25), quorum: "majority" };

@@ -1,13 +1,13 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import * as core from "../../../src/core/step.ts";
 import type { Effect, MemberInfo } from "../../../src/core/effect.ts";
-import type { Core } from "../../support/simulate/world/core.ts";
-import { parseScale } from "../../support/simulate/scale/arguments.ts";
-import { clusterPlan, INTERVAL, TIMEOUT } from "../../support/simulate/scale/cluster_plan.ts";
-import type { Findings, Outcome, Setting } from "../../support/simulate/scale/experiment.ts";
-import { EXPERIMENTS, runSetting } from "../../support/simulate/scale/experiments.ts";
-import { runAll } from "../../support/simulate/scale/scale.ts";
-import { replayOf, targetsOf, tell, toJson } from "../../support/simulate/scale/report.ts";
+import type { Core } from "../../../support/simulate/world/core.ts";
+import { parseScale } from "../../../support/simulate/scale/arguments.ts";
+import { clusterPlan, INTERVAL, TIMEOUT } from "../../../support/simulate/scale/cluster_plan.ts";
+import type { Findings, Outcome, Setting } from "../../../support/simulate/scale/experiment.ts";
+import { EXPERIMENTS, runSetting } from "../../../support/simulate/scale/experiments.ts";
+import { runAll } from "../../../support/simulate/scale/scale.ts";
+import { replayOf, targetsOf, tell, toJson } from "../../../support/simulate/scale/report.ts";
 
 const SMALL: Setting = { experiment: "crash", members: 12, loss: 0.2, seed: 1, amount: 2 };
 

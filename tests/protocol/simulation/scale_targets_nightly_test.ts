@@ -1,11 +1,11 @@
 // Checks the targets of `deno task simulate --scale` with clusters small enough for every test run.
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../../src/core/step.ts";
-import { greatest, median } from "../../support/harness/statistics.ts";
-import { INTERVAL, TIMEOUT } from "../../support/simulate/scale/cluster_plan.ts";
-import type { Findings, Setting } from "../../support/simulate/scale/experiment.ts";
-import { runSetting } from "../../support/simulate/scale/experiments.ts";
-import { Stage } from "../../support/simulate/scale/stage.ts";
+import { greatest, median } from "../../../support/harness/statistics.ts";
+import { INTERVAL, TIMEOUT } from "../../../support/simulate/scale/cluster_plan.ts";
+import type { Findings, Setting } from "../../../support/simulate/scale/experiment.ts";
+import { runSetting } from "../../../support/simulate/scale/experiments.ts";
+import { Stage } from "../../../support/simulate/scale/stage.ts";
 
 const HUNDRED: Setting = { experiment: "", members: 100, loss: 0, seed: 1, amount: 1 };
 

@@ -14,9 +14,9 @@
  * @module
  */
 
-import type { Core } from "../../support/simulate/world/core.ts";
-import { EPOCH, type Machine, type MachinePlan } from "../../support/simulate/world/machine.ts";
-import { World } from "../../support/simulate/world/world.ts";
+import type { Core } from "../../../support/simulate/world/core.ts";
+import { EPOCH, type Machine, type MachinePlan } from "../../../support/simulate/world/machine.ts";
+import { World } from "../../../support/simulate/world/world.ts";
 
 /** Runs a transcript's commands and returns the transcript with their current output. */
 export function play<MemberState>(core: Core<MemberState>, transcript: string): string {

@@ -6,11 +6,11 @@
 import { assertEquals } from "@std/assert";
 import { DEFAULT_ELECTION } from "../../../src/core/message/message.ts";
 import * as core from "../../../src/core/step.ts";
-import { BOUND } from "../../support/simulate/checkers/liveness.ts";
-import { clusterPlan, INTERVAL } from "../../support/simulate/scale/cluster_plan.ts";
-import { Random } from "../../support/simulate/world/random.ts";
-import type { Carry } from "../../support/simulate/world/spectator.ts";
-import { World } from "../../support/simulate/world/world.ts";
+import { BOUND } from "../../../support/simulate/checkers/liveness.ts";
+import { clusterPlan, INTERVAL } from "../../../support/simulate/scale/cluster_plan.ts";
+import { Random } from "../../../support/simulate/world/random.ts";
+import type { Carry } from "../../../support/simulate/world/spectator.ts";
+import { World } from "../../../support/simulate/world/world.ts";
 
 /** A cluster whose members compete. */
 interface Contest {

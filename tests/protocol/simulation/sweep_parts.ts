@@ -6,7 +6,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../../src/core/step.ts";
-import { replayCommand, seedsFrom, sweep, type Totals } from "../../support/simulate/sweep.ts";
+import { replayCommand, seedsFrom, sweep, type Totals } from "../../../support/simulate/sweep.ts";
 
 /** The first seed and the total number of seeds. */
 export const FIRST = 1;

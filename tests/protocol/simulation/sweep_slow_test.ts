@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../../src/core/step.ts";
-import { carryOf } from "../../support/simulate/world/carry.ts";
-import { runSeed } from "../../support/simulate/run_seed.ts";
-import { planOf } from "../../support/simulate/faults/seed_plan.ts";
-import { seedsFrom } from "../../support/simulate/sweep.ts";
+import { carryOf } from "../../../support/simulate/world/carry.ts";
+import { runSeed } from "../../../support/simulate/run_seed.ts";
+import { planOf } from "../../../support/simulate/faults/seed_plan.ts";
+import { seedsFrom } from "../../../support/simulate/sweep.ts";
 import { FIRST, SEEDS, testPart } from "./sweep_parts.ts";
 
 // All thousand are in sweep_nightly_test.ts. Few seeds have an avoidable vacancy, so this range is chosen

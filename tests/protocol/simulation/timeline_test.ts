@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { Random } from "../../support/simulate/world/random.ts";
-import { Timeline } from "../../support/simulate/world/timeline.ts";
+import { Random } from "../../../support/simulate/world/random.ts";
+import { Timeline } from "../../../support/simulate/world/timeline.ts";
 
 Deno.test("timeline: events run in time order, and ties in scheduling order", () => {
   const random = new Random(1);

@@ -6,9 +6,9 @@
 
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../../src/core/step.ts";
-import { carryOf } from "../../support/simulate/world/carry.ts";
-import { runWalk } from "../../support/simulate/explore/run_walk.ts";
-import { replayCommand, seedsFrom } from "../../support/simulate/sweep.ts";
+import { carryOf } from "../../../support/simulate/world/carry.ts";
+import { runWalk } from "../../../support/simulate/explore/run_walk.ts";
+import { replayCommand, seedsFrom } from "../../../support/simulate/sweep.ts";
 
 /** Registers a test of `count` walks. */
 export function testWalks(first: number, count: number): void {

@@ -1,5 +1,5 @@
 import { assert } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 
 Deno.test("a voter keeps at most 200 bytes and the name for an election", async () => {
   // A compiler thread could keep a voter alive while the heap is measured.

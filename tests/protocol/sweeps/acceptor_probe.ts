@@ -1,7 +1,7 @@
 /** Prints the bytes that a voter keeps for an election, without its name. Needs `--expose-gc`. */
 
-import { heapUsed } from "../../support/harness/heap.ts";
-import { given } from "../../support/harness/kernel.ts";
+import { heapUsed } from "../../../support/harness/heap.ts";
+import { given } from "../../../support/harness/kernel.ts";
 import { remindHolders } from "../../../src/core/election/reminders.ts";
 import { freeReleased, supportRequest, vote } from "../../../src/core/lease/mod.ts";
 import { EPOCH, puppetOf, Solo } from "../../core/harness.ts";

@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { Witness } from "../../../mod.ts";
 import { checkWitness, memoryNetwork } from "../../../src/testing/mod.ts";
-import { mapStore } from "../../support/harness/map_store.ts";
+import { mapStore } from "../../../support/harness/map_store.ts";
 
 const sound = (): Witness => memoryNetwork().witness();
 

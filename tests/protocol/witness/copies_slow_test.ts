@@ -1,7 +1,7 @@
 /** A member whose store is a copy of another cluster's, as staging on a dump of production. */
 
 import { assert, assertEquals, assertGreater, assertLess, assertMatch, assertNotEquals } from "@std/assert";
-import { logged } from "../../support/harness/logged.ts";
+import { logged } from "../../../support/harness/logged.ts";
 import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const OUTAGE = 6 * TIMEOUT;

@@ -2,7 +2,7 @@
 
 import { assert, assertGreater } from "@std/assert";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 
 export const TIMEOUT = 1000;
 export const CLUSTER = "billing";

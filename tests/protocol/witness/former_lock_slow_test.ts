@@ -8,7 +8,7 @@ import {
   assertStringIncludes,
 } from "@std/assert";
 import { runOnce, schedule } from "../../../src/jobs/mod.ts";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import { moving } from "./old_pods.ts";
 
 const { signal } = new AbortController();

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { runOnce } from "../../../src/jobs/mod.ts";
-import { logged } from "../../support/harness/logged.ts";
+import { logged } from "../../../support/harness/logged.ts";
 import { fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const OUTAGE = 15 * TIMEOUT;

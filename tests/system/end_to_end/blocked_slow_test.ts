@@ -10,9 +10,9 @@ import { API_LIMITS } from "../../../src/kubernetes/limits.ts";
 import { local } from "../../../src/witness/mod.ts";
 import { threadEntry } from "../../../src/witness/thread_entry.ts";
 import { FakeApiServer } from "../../kubernetes/fake/api_server.ts";
-import { block, BLOCKED, blockUntilLeaders, outlastOutage } from "../../support/harness/blocked.ts";
-import { Command } from "../../support/harness/command.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { block, BLOCKED, blockUntilLeaders, outlastOutage } from "../../../support/harness/blocked.ts";
+import { Command } from "../../../support/harness/command.ts";
+import { until } from "../../../support/harness/waiting.ts";
 
 const flagsOf = ({ timeout, outage }) => [`--timeout=${timeout}ms`, `--outage=${outage}ms`];
 

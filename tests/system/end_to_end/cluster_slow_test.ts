@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { collecting } from "../../support/harness/logged.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 import type { Democracy } from "../../../mod.ts";
-import { agreed, EAGER, leaders, QUICK, STEADY, withCluster } from "../../support/harness/members.ts";
-import { block, sleep, until } from "../../support/harness/waiting.ts";
+import { agreed, EAGER, leaders, QUICK, STEADY, withCluster } from "../../../support/harness/members.ts";
+import { block, sleep, until } from "../../../support/harness/waiting.ts";
 
 function others(members: readonly Democracy[], member: Democracy): Democracy[] {
   return members.filter((other) => other !== member);

@@ -3,12 +3,12 @@
 import { assertEquals } from "@std/assert";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { install } from "../../package/releases/projects.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { Child } from "../../support/harness/child.ts";
-import { parting, Relay } from "../../support/harness/relay.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { parting, Relay } from "../../../support/harness/relay.ts";
+import { until } from "../../../support/harness/waiting.ts";
 
 const WAIT = 60_000;
 const RUNTIMES = {

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertRejects, assertStrictEquals, assertThrows } from "@std/assert";
 import { ClosedError, type Democracy, type Fencing, type Shard, type Spread } from "../../../mod.ts";
-import { EAGER, QUICK, STEADY, withCluster } from "../../support/harness/members.ts";
-import { sleep, until } from "../../support/harness/waiting.ts";
+import { EAGER, QUICK, STEADY, withCluster } from "../../../support/harness/members.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 
 const NAMES = Array.from({ length: 12 }, (_, index) => `shard-${index}`);
 

@@ -1,11 +1,11 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { LIMITS } from "../../../src/base/limits.ts";
-import { LACKS } from "../../support/harness/system.ts";
+import { LACKS } from "../../../support/harness/system.ts";
+import { NPM_IMPORTS } from "../../../support/base/process.ts";
 import { skipIf } from "../../tools.ts";
-import { STEADY } from "../../support/harness/members.ts";
+import { STEADY } from "../../../support/harness/members.ts";
 
-const IMPORT_MAP = fileURLToPath(new URL("../../npm_only.import_map.json", import.meta.url));
 const MODULE = new URL("../../../mod.ts", import.meta.url).href;
 
 /** Runs a program whose member leads. Returns its exit code and output. */
@@ -21,7 +21,7 @@ async function run(body: string, options = ""): Promise<{ code: number; lines: s
   try {
     await Deno.writeTextFile(file, text);
     const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, file],
+      args: ["run", "-A", "--quiet", "--no-check", NPM_IMPORTS, file],
       env: { NO_COLOR: "1" },
     }).output();
     const decoded = new TextDecoder().decode(stdout);
@@ -85,7 +85,7 @@ Deno.test("an exit gives the shards away without waiting for them to stop", asyn
 function serve(file: string, ...flags: string[]): Deno.ChildProcess {
   const server = fileURLToPath(new URL(file, import.meta.url));
   return new Deno.Command(Deno.execPath(), {
-    args: ["serve", "-Aq", ...flags, "--host=127.0.0.1", "--port=0", "--import-map", IMPORT_MAP, server],
+    args: ["serve", "-Aq", ...flags, "--host=127.0.0.1", "--port=0", NPM_IMPORTS, server],
     env: { DENO_JOBS: "2" },
     stdout: "piped",
   }).spawn();

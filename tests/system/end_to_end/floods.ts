@@ -9,11 +9,11 @@
 import { assertEquals, assertGreater } from "@std/assert";
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { NPM_IMPORTS } from "../../../support/base/process.ts";
 import type { Flood } from "./flood.ts";
 import { type MemberProcess, withProcesses } from "./processes.ts";
 
 const FLOOD = fileURLToPath(new URL("./flood.ts", import.meta.url));
-const IMPORT_MAP = fileURLToPath(new URL("../../npm_only.import_map.json", import.meta.url));
 const TIMES = { interval: 600, timeout: 3000 } as const;
 const RATE = 20_000;
 /**
@@ -31,7 +31,7 @@ export interface Case {
 }
 
 async function run(flood: Flood): Promise<{ readonly sent: number; readonly ms: number }> {
-  const args = ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, FLOOD, JSON.stringify(flood)];
+  const args = ["run", "-A", "--quiet", "--no-check", NPM_IMPORTS, FLOOD, JSON.stringify(flood)];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args, stderr: "inherit" }).output();
   return JSON.parse(new TextDecoder().decode(stdout));
 }

@@ -4,9 +4,9 @@ import { Democracy } from "../../../mod.ts";
 import type { DropReason, Stats } from "../../../mod.ts";
 import { createWire } from "../../../src/wire/wire.ts";
 import type { Payload } from "../../../src/wire/codec.ts";
-import { agreed, quiet } from "../../support/harness/members.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { sleep, until } from "../../support/harness/waiting.ts";
+import { agreed, quiet } from "../../../support/harness/members.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import { hostileDatagram, randomBy, Tap } from "./hostile.ts";
 
 const DATAGRAMS = 200_000;

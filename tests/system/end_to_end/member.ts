@@ -9,7 +9,7 @@ import { createInterface } from "node:readline";
 import process from "node:process";
 import { Democracy } from "../../../mod.ts";
 import type { Options } from "../../../mod.ts";
-import { quiet } from "../../support/harness/members.ts";
+import { quiet } from "../../../support/harness/members.ts";
 
 /** A line of a member's output. Times are in ms since the Unix epoch. */
 export type Line =

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Democracy } from "../../../mod.ts";
 import { LIMITS } from "../../../src/base/limits.ts";
-import { agreed, STEADY, withCluster } from "../../support/harness/members.ts";
-import { block, sleep, until } from "../../support/harness/waiting.ts";
+import { agreed, STEADY, withCluster } from "../../../support/harness/members.ts";
+import { block, sleep, until } from "../../../support/harness/waiting.ts";
 
 async function connected(members: readonly Democracy[]): Promise<void> {
   await agreed(members);

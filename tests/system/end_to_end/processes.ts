@@ -7,14 +7,14 @@
 import { assert } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import type { Options } from "../../../mod.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { QUICK } from "../../support/harness/members.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { QUICK } from "../../../support/harness/members.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { NPM_IMPORTS } from "../../../support/base/process.ts";
 import type { Line } from "./member.ts";
-import { Child } from "../../support/harness/child.ts";
+import { Child } from "../../../support/harness/child.ts";
 
 const MEMBER = fileURLToPath(new URL("./member.ts", import.meta.url));
-const IMPORT_MAP = fileURLToPath(new URL("../../npm_only.import_map.json", import.meta.url));
 
 /** A member process and its output. */
 export class MemberProcess extends Child {
@@ -24,7 +24,7 @@ export class MemberProcess extends Child {
   readonly lines: Line[] = [];
 
   constructor(options: Options & { readonly id: string; readonly source: string }) {
-    const args = ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, MEMBER, JSON.stringify(options)];
+    const args = ["run", "-A", "--quiet", "--no-check", NPM_IMPORTS, MEMBER, JSON.stringify(options)];
     super([Deno.execPath(), ...args], { stderr: "inherit" });
     this.id = options.id;
     this.source = options.source;

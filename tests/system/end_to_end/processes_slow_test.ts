@@ -1,7 +1,7 @@
 import { assertEquals, assertGreater, assertNotEquals } from "@std/assert";
-import { QUICK } from "../../support/harness/members.ts";
-import { LACKS } from "../../support/harness/system.ts";
-import { sleep, until } from "../../support/harness/waiting.ts";
+import { QUICK } from "../../../support/harness/members.ts";
+import { LACKS } from "../../../support/harness/system.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";
 import { byOffice, overlaps, withProcesses } from "./processes.ts";
 

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { Democracy, type Options } from "../../../mod.ts";
-import { QUICK, quiet } from "../../support/harness/members.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { QUICK, quiet } from "../../../support/harness/members.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { Sidecar } from "../../../src/sidecar/mod.ts";
 
 /** Returns the state of each voter as the member sees it, starting with its own. */

@@ -2,17 +2,17 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseAllDocuments } from "yaml";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { readExample } from "../../examples.ts";
 import { FakeApiServer } from "../../kubernetes/fake/api_server.ts";
 import { install } from "../../package/releases/projects.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { Child } from "../../support/harness/child.ts";
-import { runCli } from "../../support/harness/command.ts";
-import { LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
-import { freePort } from "../../support/harness/servers.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { runCli } from "../../../support/harness/command.ts";
+import { LOOPBACK_ONLY } from "../../../support/base/process.ts";
+import { freePort } from "../../../support/harness/servers.ts";
+import { until } from "../../../support/harness/waiting.ts";
 
 const WAIT = 60_000;
 const IN_PROJECT = ["-A", "--no-config", "--node-modules-dir=manual"];

@@ -7,10 +7,10 @@ import type { Claim, Message, Request, Rumor } from "../../../src/core/message/m
 import { fragment } from "../../../src/wire/fragments.ts";
 import { encodeValue } from "../../../src/wire/value.ts";
 import { Attacker } from "./attacker.ts";
-import { logged } from "../../support/harness/logged.ts";
-import { agreed, QUICK, quiet, withCluster } from "../../support/harness/members.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { sleep, until } from "../../support/harness/waiting.ts";
+import { logged } from "../../../support/harness/logged.ts";
+import { agreed, QUICK, quiet, withCluster } from "../../../support/harness/members.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 
 const CLUSTER = `strangers ${crypto.randomUUID()}`;
 const SLOW = { ...QUICK, cluster: CLUSTER, broadcast: false } as const;

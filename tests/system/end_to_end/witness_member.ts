@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import { Democracy } from "../../../mod.ts";
-import { QUICK } from "../../support/harness/members.ts";
+import { QUICK } from "../../../support/harness/members.ts";
 
 const [way] = process.argv.slice(2);
 let text;

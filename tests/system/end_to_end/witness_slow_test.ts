@@ -2,12 +2,12 @@
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
-import { capture, NPM_IMPORTS, ROOT } from "../../../scripts/base/process.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { capture, NPM_IMPORTS, ROOT } from "../../../support/base/process.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { withTraits } from "../../../src/contracts/store_traits.ts";
-import { LACKS } from "../../support/harness/system.ts";
+import { LACKS } from "../../../support/harness/system.ts";
 import { skipIf } from "../../tools.ts";
-import { QUICK } from "../../support/harness/members.ts";
+import { QUICK } from "../../../support/harness/members.ts";
 
 Deno.test("members find each other through the record, and the last one leads alone", async () => {
   let text;

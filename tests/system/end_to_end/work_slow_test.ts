@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { HandOverError } from "../../../mod.ts";
-import { agreed, EAGER, leaders, withCluster } from "../../support/harness/members.ts";
-import { block, sleep, until } from "../../support/harness/waiting.ts";
+import { agreed, EAGER, leaders, withCluster } from "../../../support/harness/members.ts";
+import { block, sleep, until } from "../../../support/harness/waiting.ts";
 
 Deno.test("a leader whose work fails hands over, and the job is done elsewhere", async () => {
   await withCluster(EAGER, async (members) => {

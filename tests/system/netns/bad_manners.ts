@@ -5,8 +5,8 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { countHappenings } from "../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../support/harness/cluster.ts";
+import { countHappenings } from "../../../support/harness/stand.ts";
+import type { ClusterRecord } from "../../../support/harness/cluster.ts";
 import { ISOLATED } from "./cuts.ts";
 import { assertNoRemovals } from "./record.ts";
 import type { RelayProcess } from "./relay_process.ts";

@@ -5,11 +5,11 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { countHappenings } from "../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../support/harness/cluster.ts";
-import type { MemberProcess } from "../../support/harness/member_process.ts";
+import { countHappenings } from "../../../support/harness/stand.ts";
+import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { MemberProcess } from "../../../support/harness/member_process.ts";
 import { displacing } from "./displace.ts";
-import { deaf, isolated, mute, oneWay, parted } from "../../support/harness/netns/faults.ts";
+import { deaf, isolated, mute, oneWay, parted } from "../../../support/harness/netns/faults.ts";
 import { assertNoRemovals, assertPowerless } from "./record.ts";
 import type { Outcome, Scene } from "./scene.ts";
 import type { Stage } from "./stage.ts";

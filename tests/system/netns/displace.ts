@@ -5,9 +5,9 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { countHappenings } from "../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../support/harness/cluster.ts";
-import type { MemberProcess } from "../../support/harness/member_process.ts";
+import { countHappenings } from "../../../support/harness/stand.ts";
+import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { MemberProcess } from "../../../support/harness/member_process.ts";
 import { assertNoRemovals, assertPowerless, assertWokenAsFollower } from "./record.ts";
 import type { Outcome, Scene } from "./scene.ts";
 import type { Stage } from "./stage.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { Actor, agreedAmong, prepareRuntimes, type Runtime, startMute } from "./field/actor.ts";
-import { reasonAgainst } from "../../support/harness/netns/ability.ts";
-import { Network } from "../../support/harness/netns/network.ts";
+import { reasonAgainst } from "../../../support/harness/netns/ability.ts";
+import { Network } from "../../../support/harness/netns/network.ts";
 
 const TITLE = "network namespaces";
 const PORT = 7400;

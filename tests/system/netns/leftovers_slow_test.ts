@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
-import { reasonAgainst } from "../../support/harness/netns/ability.ts";
-import { isLeftover, ownName, removeLeftovers } from "../../support/harness/leftovers.ts";
-import { Network } from "../../support/harness/netns/network.ts";
+import { capture } from "../../../support/base/process.ts";
+import { reasonAgainst } from "../../../support/harness/netns/ability.ts";
+import { isLeftover, ownName, removeLeftovers } from "../../../support/harness/leftovers.ts";
+import { Network } from "../../../support/harness/netns/network.ts";
 
 Deno.test("names from this process or from outside this suite are not leftovers", () => {
   assert(!isLeftover(`${ownName()}_m1`));

@@ -5,10 +5,10 @@
  */
 
 import { assertLessOrEqual } from "@std/assert";
-import { countHappenings } from "../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../support/harness/cluster.ts";
+import { countHappenings } from "../../../support/harness/stand.ts";
+import type { ClusterRecord } from "../../../support/harness/cluster.ts";
 import { displacing } from "./displace.ts";
-import { deaf, lossy } from "../../support/harness/netns/faults.ts";
+import { deaf, lossy } from "../../../support/harness/netns/faults.ts";
 import type { Outcome, Scene } from "./scene.ts";
 import { SCENE_TIME, type Stage, TIMING } from "./stage.ts";
 

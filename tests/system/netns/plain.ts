@@ -6,8 +6,8 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import type { ClusterRecord } from "../../support/harness/cluster.ts";
-import { parted } from "../../support/harness/netns/faults.ts";
+import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import { parted } from "../../../support/harness/netns/faults.ts";
 import type { Outcome, Scene } from "./scene.ts";
 import type { Stage } from "./stage.ts";
 

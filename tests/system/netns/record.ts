@@ -5,9 +5,9 @@
  */
 
 import { assert, assertEquals, assertLessOrEqual } from "@std/assert";
-import type { MemberBelief } from "../../support/harness/belief.ts";
-import type { ClusterRecord } from "../../support/harness/cluster.ts";
-import type { MemberProcess } from "../../support/harness/member_process.ts";
+import type { MemberBelief } from "../../../support/harness/belief.ts";
+import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { MemberProcess } from "../../../support/harness/member_process.ts";
 import { TIMING } from "./stage.ts";
 
 /** A period within a fault. `from` is no earlier than the fault's start, and `to` is no later than its end. */

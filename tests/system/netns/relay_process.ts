@@ -4,11 +4,11 @@
  * @module
  */
 
-import { IN_DENO } from "../../support/harness/member_process.ts";
-import { capture, ROOT } from "../../../scripts/base/process.ts";
-import type { Network } from "../../support/harness/netns/network.ts";
-import { Child } from "../../support/harness/child.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { IN_DENO } from "../../../support/harness/member_process.ts";
+import { capture, ROOT } from "../../../support/base/process.ts";
+import type { Network } from "../../../support/harness/netns/network.ts";
+import { Child } from "../../../support/harness/child.ts";
+import { until } from "../../../support/harness/waiting.ts";
 
 const PROGRAM = "tests/system/netns/relay_program.ts";
 const RELAY_ANSWER_TIME = 15_000;

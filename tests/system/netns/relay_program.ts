@@ -6,8 +6,8 @@
  */
 
 import process from "node:process";
-import { Relay } from "../../support/harness/relay.ts";
-import { readLines } from "../../support/harness/lines.ts";
+import { Relay } from "../../../support/harness/relay.ts";
+import { readLines } from "../../../support/harness/lines.ts";
 import type { Deeds, Manners } from "./relay_process.ts";
 
 const { bound, at, jitter, twice }: Manners = JSON.parse(Deno.args[0] ?? "");

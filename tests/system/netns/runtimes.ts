@@ -4,14 +4,14 @@
  * @module
  */
 
-import { IN_DENO, type Launch } from "../../support/harness/member_process.ts";
-import { capture } from "../../../scripts/base/process.ts";
-import type { Network } from "../../support/harness/netns/network.ts";
+import { IN_DENO, type Launch } from "../../../support/harness/member_process.ts";
+import { capture } from "../../../support/base/process.ts";
+import type { Network } from "../../../support/harness/netns/network.ts";
 
 /** The runtime of a member. */
 export type Runtime = "deno" | "node";
 
-const MEMBER = "tests/support/harness/member.ts";
+const MEMBER = "support/harness/member.ts";
 const WORKER = "src/worker/main.ts";
 
 async function mustRun(args: readonly string[], what: string): Promise<void> {

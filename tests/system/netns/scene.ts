@@ -5,9 +5,9 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { countHappenings } from "../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../support/harness/cluster.ts";
-import { table } from "../../support/harness/table.ts";
+import { countHappenings } from "../../../support/harness/stand.ts";
+import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import { table } from "../../../support/harness/table.ts";
 import { leadershipsOf } from "./record.ts";
 import { type Stage, TIMING } from "./stage.ts";
 

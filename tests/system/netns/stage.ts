@@ -4,10 +4,10 @@
  * @module
  */
 
-import { Cluster, type ClusterSettings } from "../../support/harness/cluster.ts";
-import { sleep, until } from "../../support/harness/waiting.ts";
-import type { MemberProcess } from "../../support/harness/member_process.ts";
-import { Network } from "../../support/harness/netns/network.ts";
+import { Cluster, type ClusterSettings } from "../../../support/harness/cluster.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
+import type { MemberProcess } from "../../../support/harness/member_process.ts";
+import { Network } from "../../../support/harness/netns/network.ts";
 import type { Runtimes } from "./runtimes.ts";
 
 /** The library's defaults, in ms. They are slow enough for a busy machine. */

@@ -12,18 +12,18 @@
  * @module
  */
 
-import { reasonAgainst } from "../../support/harness/netns/ability.ts";
+import { reasonAgainst } from "../../../support/harness/netns/ability.ts";
 import { badManners, JITTER, TWICE } from "./bad_manners.ts";
 import { CUTS } from "./cuts.ts";
 import { LOSSES } from "./losses.ts";
-import type { Network } from "../../support/harness/netns/network.ts";
+import type { Network } from "../../../support/harness/netns/network.ts";
 import { PLAIN } from "./plain.ts";
 import { RelayProcess } from "./relay_process.ts";
 import { Runtimes } from "./runtimes.ts";
 import { perform, type Report, type Scene, summary } from "./scene.ts";
 import { SIGNALS } from "./signals.ts";
 import { makeNetwork, RELAY, RELAY_ADDRESSES, SOURCES, Stage } from "./stage.ts";
-import { QUICK } from "../../support/harness/members.ts";
+import { QUICK } from "../../../support/harness/members.ts";
 
 const TITLE = "network namespaces";
 

@@ -2,11 +2,11 @@
 
 import { assertEquals } from "@std/assert";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime, runtimeAt } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime, runtimeAt } from "../../../support/base/runtimes.ts";
 import { install, Running } from "../../package/releases/projects.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { until } from "../../../support/harness/waiting.ts";
 
 const project = await install([]);
 addEventListener("unload", () => project[Symbol.dispose]());

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { install, Running } from "../../package/releases/projects.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { recordIn } from "./records.ts";
 
 const project = await install([]);

@@ -6,12 +6,12 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { cpSync } from "node:fs";
-import type { Runtime } from "../../../scripts/npm/runtimes.ts";
+import type { Runtime } from "../../../support/base/runtimes.ts";
 import { install, Running } from "../../package/releases/projects.ts";
-import { PACKAGE } from "../../support/harness/packages.ts";
+import { PACKAGE } from "../../../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../../repository_copy.ts";
-import { capture } from "../../../scripts/base/process.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { capture } from "../../../support/base/process.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";
 import { recordIn } from "./records.ts";
 

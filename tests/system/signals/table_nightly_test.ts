@@ -1,7 +1,7 @@
 /** The table of signals in the latest Node and in Bun, and the rest of it in Deno. */
 
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime, runtimeAt } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime, runtimeAt } from "../../../support/base/runtimes.ts";
 import { installProgram, rowsInDeno, testRows } from "./table.ts";
 
 const project = await installProgram();

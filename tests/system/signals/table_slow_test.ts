@@ -1,7 +1,7 @@
 /** The table of signals in the local Node and Deno, and its rows that are about Bun. */
 
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime, runtimeAt } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime, runtimeAt } from "../../../support/base/runtimes.ts";
 import { installProgram, ROWS, rowsInDeno, testRows } from "./table.ts";
 
 const project = await installProgram();

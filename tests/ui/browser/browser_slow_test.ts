@@ -1,11 +1,11 @@
 import { assert, assertEquals, assertGreater, assertMatch, assertNotEquals } from "@std/assert";
 import type { Locator, Page } from "playwright-core";
 import { startPageDemo } from "../../../scripts/demo/ui.ts";
-import { servePage } from "../../support/harness/serve_page.ts";
-import { recordSeed, serveStory } from "../../support/simulate/ui.ts";
+import { servePage } from "../../../support/harness/serve_page.ts";
+import { recordSeed, serveStory } from "../../../support/simulate/ui.ts";
 import type { Story } from "../../../src/ui/page/change.ts";
 import { browserTest, contrasts, openPage, overflow, type Trouble } from "./chromium.ts";
-import { QUICK } from "../../support/harness/members.ts";
+import { QUICK } from "../../../support/harness/members.ts";
 
 const SETTINGS = { count: 3, ...QUICK, stallTimeout: 10_000, sampleEvery: 0, statusEvery: 100 };
 const READABLE = 4.5;

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { drain } from "../../../src/http/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 import { page as pageOf } from "../../../src/ui/mod.ts";
-import { logged } from "../../support/harness/logged.ts";
+import { logged } from "../../../support/harness/logged.ts";
 import { browserTest, openPage } from "./chromium.ts";
 
 browserTest("the page moves to the next replica, after a 503 and after a refused connection", async (browser) => {

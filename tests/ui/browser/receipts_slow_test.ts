@@ -4,15 +4,15 @@
 import pg from "npm:pg@^8";
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
-import { capture, mustRun } from "../../../scripts/base/process.ts";
+import { capture, mustRun } from "../../../support/base/process.ts";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { page as pageOf } from "../../../src/ui/mod.ts";
 import { postgres } from "../../../src/witness/mod.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { runCli } from "../../support/harness/command.ts";
-import { quiet, STEADY } from "../../support/harness/members.ts";
-import { launch, missingServer, startPostgres } from "../../support/harness/servers.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { runCli } from "../../../support/harness/command.ts";
+import { quiet, STEADY } from "../../../support/harness/members.ts";
+import { launch, missingServer, startPostgres } from "../../../support/harness/servers.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { browserTest, openPage } from "./chromium.ts";
 import { FAILED, openStage, RUNNING } from "./stage.ts";
 

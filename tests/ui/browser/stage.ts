@@ -8,8 +8,8 @@ import { jobAdmin } from "../../../src/jobs/mod.ts";
 import { formatNames } from "../../../src/jobs/records/names.ts";
 import { formatJob, jobKey } from "../../../src/jobs/records/record.ts";
 import { page as pageOf } from "../../../src/ui/mod.ts";
-import { mapStore } from "../../support/harness/map_store.ts";
-import { sleep } from "../../support/harness/waiting.ts";
+import { mapStore } from "../../../support/harness/map_store.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 
 export const DESKTOP = { viewport: { width: 1280, height: 900 } };
 export const PHONE = { viewport: { width: 390, height: 1400 }, hasTouch: true, isMobile: true };

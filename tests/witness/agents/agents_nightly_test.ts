@@ -4,8 +4,8 @@ import { assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { currentNpm } from "../../../scripts/build_npm.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { installWith } from "../../support/harness/packages.ts";
-import { reasonAgainstSandbox, runInSandbox } from "../../support/kubernetes/pods/sandbox.ts";
+import { installWith } from "../../../support/harness/packages.ts";
+import { reasonAgainstSandbox, runInSandbox } from "../../../support/kubernetes/pods/sandbox.ts";
 import { serverTest } from "../support.ts";
 import { AGENT_PACKAGES } from "./agents.ts";
 

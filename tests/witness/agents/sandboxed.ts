@@ -10,11 +10,11 @@ import mysql2 from "npm:mysql2@^3/promise";
 import { Buffer } from "node:buffer";
 import { networkInterfaces, tmpdir } from "node:os";
 import { unzipSync } from "node:zlib";
-import { capture, print } from "../../../scripts/base/process.ts";
-import { docBlock } from "../../doc_pages.ts";
-import { startMongodb } from "../../support/harness/mongodb_servers.ts";
-import { startMariadb } from "../../support/harness/mysql_servers.ts";
-import { startPostgres, startRedis } from "../../support/harness/servers.ts";
+import { capture, print } from "../../../support/base/process.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { startMongodb } from "../../../support/harness/mongodb_servers.ts";
+import { startMariadb } from "../../../support/harness/mysql_servers.ts";
+import { startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import { agentsFor, preloadOf } from "./agents.ts";
 
 /** The service sends each of these through one driver. An agent that reports none of a driver's has not patched it. */

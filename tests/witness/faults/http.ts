@@ -7,9 +7,9 @@
 
 import { denoKv } from "../../../src/witness/deno_kv.ts";
 import { s3 } from "../../../src/witness/s3.ts";
-import { KV_TOKEN, startKvConnect } from "../../support/harness/deno_kv_servers.ts";
-import { BUCKET, startMinio } from "../../support/harness/s3_servers.ts";
-import type { Server } from "../../support/harness/servers.ts";
+import { KV_TOKEN, startKvConnect } from "../../../support/harness/deno_kv_servers.ts";
+import { BUCKET, startMinio } from "../../../support/harness/s3_servers.ts";
+import type { Server } from "../../../support/harness/servers.ts";
 import { driver, openClient, witnessAt } from "../s3_support.ts";
 import { type Fault, NO_PROOFS, type Servers, type Store } from "./store.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { mongodb } from "../../../src/witness/mongodb.ts";
-import { startMongodb, stepUp } from "../../support/harness/mongodb_servers.ts";
+import { startMongodb, stepUp } from "../../../support/harness/mongodb_servers.ts";
 import { NO_PROOFS, PASSWORD, type Seat, type Store } from "./store.ts";
 
 const driver = await import("npm:mongodb@^7");

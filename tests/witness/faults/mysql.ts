@@ -5,7 +5,7 @@
  */
 
 import { mysql } from "../../../src/witness/mysql.ts";
-import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
+import { startMariadb, startMysql } from "../../../support/harness/mysql_servers.ts";
 import { callbacks, promises } from "../mysql_clients.ts";
 import { ending } from "../postgres_clients.ts";
 import { type Client, type Fault, NO_PROOFS, type Opened, PASSWORD, type Seat, type Store } from "./store.ts";

@@ -5,7 +5,7 @@
  */
 
 import { postgres } from "../../../src/witness/postgres.ts";
-import { type Server, startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
+import { type Server, startPgBouncer, startPostgres } from "../../../support/harness/servers.ts";
 import { openClient, openPool, pg, postgres3, postgres4 } from "../postgres_clients.ts";
 import { type Client, type Fault, NO_PROOFS, type Opened, PASSWORD, type Seat, type Store } from "./store.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { redis, type RedisClient } from "../../../src/witness/redis.ts";
-import { freePort, startRedis, startSentinel } from "../../support/harness/servers.ts";
+import { freePort, startRedis, startSentinel } from "../../../support/harness/servers.ts";
 import { connect, io, ioredis6, redis6 } from "../redis_clients.ts";
 import { eventually } from "../support.ts";
 import {

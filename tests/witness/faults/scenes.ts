@@ -5,7 +5,7 @@
  */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import type { SceneName } from "./store.ts";
 import type { Trial } from "./trial.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../support/harness/waiting.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { borrows, type During, SCENES } from "./scenes.ts";
 import { type Client, type FaultName, PASSWORD, type SceneName, type Servers, type Store } from "./store.ts";
 import { TcpRelay } from "./tcp_relay.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../../../src/contracts/witness.ts";
-import type { Server, SERVER_TOOLS } from "../../support/harness/servers.ts";
+import type { Server, SERVER_TOOLS } from "../../../support/harness/servers.ts";
 import type { TcpRelay } from "./tcp_relay.ts";
 
 export const PASSWORD = "hush-hush";

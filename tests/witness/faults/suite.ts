@@ -20,7 +20,7 @@
  */
 
 import { serverTest } from "../support.ts";
-import { missingServer } from "../../support/harness/servers.ts";
+import { missingServer } from "../../../support/harness/servers.ts";
 import { DENO_KV, S3 } from "./http.ts";
 import { LEASE } from "./lease.ts";
 import { MONGODB } from "./mongodb.ts";

@@ -8,7 +8,7 @@ import { assert, assertEquals } from "@std/assert";
 import { StoreClient } from "../../../src/jobs/records/client.ts";
 import { Democracy } from "../../../mod.ts";
 import { schedule } from "../../../src/jobs/mod.ts";
-import { sleep, until } from "../../support/harness/waiting.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import { join } from "../url_support.ts";
 import type { Client, Opened, Seat } from "./store.ts";
 

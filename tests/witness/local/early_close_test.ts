@@ -8,8 +8,8 @@ import { traitsOf, withTraits } from "../../../src/contracts/store_traits.ts";
 import { StoreConnection } from "../../../src/witness/connection/store_connection.ts";
 import { local } from "../../../src/witness/mod.ts";
 import { withProofs } from "../../../src/witness/proofs/with_proofs.ts";
-import { quiet } from "../../support/harness/members.ts";
-import { sleep } from "../../support/harness/waiting.ts";
+import { quiet } from "../../../support/harness/members.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { inDirectory } from "./directory.ts";
 
 const MEMBER = { cluster: "test", source: "127.0.0.1:0", isolation: "none", logger: quiet };

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import type { Socket } from "node:net";
-import { sleep, until } from "../../support/harness/waiting.ts";
+import { sleep, until } from "../../../support/harness/waiting.ts";
 import type { Ends } from "../../../src/core/input.ts";
 import { traitsOf } from "../../../src/contracts/store_traits.ts";
 import { localWitness } from "../../../src/witness/local.ts";
@@ -13,7 +13,7 @@ import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { digestOf, thisMachine } from "../../../src/witness/proofs/machine.ts";
 import { listenAt } from "../../../src/witness/proofs/sockets.ts";
 import { inDirectory } from "./directory.ts";
-import { LACKS } from "../../support/harness/system.ts";
+import { LACKS } from "../../../support/harness/system.ts";
 import { skipIf } from "../../tools.ts";
 
 const NOT_ALONE: Ends = { ended: [], gone: [], isAlone: false };

@@ -13,7 +13,7 @@ import { digestOf, thisMachine } from "../../../src/witness/proofs/machine.ts";
 import { describeSocket, isOriginal } from "../../../src/witness/proofs/origin.ts";
 import { knock } from "../../../src/witness/proofs/proof.ts";
 import { listenAt } from "../../../src/witness/proofs/sockets.ts";
-import { LACKS } from "../../support/harness/system.ts";
+import { LACKS } from "../../../support/harness/system.ts";
 import { skipIf } from "../../tools.ts";
 import { inDirectory } from "./directory.ts";
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { capture, NPM_IMPORTS } from "../../../scripts/base/process.ts";
+import { capture, NPM_IMPORTS } from "../../../support/base/process.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 
 Deno.test("a voter that exits without close() warns of nothing, because its end is proved", async () => {

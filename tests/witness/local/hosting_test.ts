@@ -2,12 +2,12 @@
 
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { Democracy, WitnessError } from "../../../mod.ts";
-import { capture } from "../../../scripts/base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import { jobAdmin, runOnce } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
 import { local } from "../../../src/witness/mod.ts";
-import { hosted, WHY_NOT_HOSTED } from "../../support/harness/hosted.ts";
-import { logged } from "../../support/harness/logged.ts";
+import { hosted, WHY_NOT_HOSTED } from "../../hosted.ts";
+import { logged } from "../../../support/harness/logged.ts";
 import { skipIf, toolTest } from "../../tools.ts";
 
 const TERMINAL = { program: "script", probe: ["-qec", "true", "/dev/null"], debian: "bsdutils" };

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
-import { mustRun } from "../../../scripts/base/process.ts";
+import { mustRun } from "../../../support/base/process.ts";
 import { skipIf } from "../../tools.ts";
 import { end, Prover } from "./prover.ts";
 import { install, NODE, Stage } from "./stage.ts";

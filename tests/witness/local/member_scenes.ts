@@ -5,9 +5,9 @@
  */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
-import { QUICK } from "../../support/harness/members.ts";
-import { sleep } from "../../support/harness/waiting.ts";
+import { capture } from "../../../support/base/process.ts";
+import { QUICK } from "../../../support/harness/members.ts";
+import { sleep } from "../../../support/harness/waiting.ts";
 import { local } from "../../../src/witness/local.ts";
 import { type Logged, type Runner, Stage } from "./stage.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { capture } from "../../../scripts/base/process.ts";
+import { capture } from "../../../support/base/process.ts";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { socketName } from "../../../src/witness/proofs/entries.ts";
 import { probe } from "../../../src/witness/proofs/sockets.ts";

@@ -5,7 +5,7 @@
  */
 
 import { randomBytes } from "node:crypto";
-import type { Followed } from "../../../scripts/base/process.ts";
+import type { Followed } from "../../../support/base/process.ts";
 import type { Stage } from "./stage.ts";
 
 /** Members of `programs/attached.mjs`, under `programs/disguise.mjs`. */

@@ -1,7 +1,7 @@
 /** The proofs and the main scenes of `processes_slow_test.ts` in Deno and Bun, and those that take half a minute. */
 
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
+import { fetchRuntime } from "../../../support/base/runtimes.ts";
 import { assertNoWait, isInEveryRuntime, PM2_PACKAGE, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, type Runner } from "./stage.ts";

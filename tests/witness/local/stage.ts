@@ -6,9 +6,9 @@
 
 import { assert } from "@std/assert";
 import { cpSync, existsSync } from "node:fs";
-import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../../../scripts/base/process.ts";
-import { until } from "../../support/harness/waiting.ts";
-import { installBundle } from "../../support/harness/bundled.ts";
+import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../../../support/base/process.ts";
+import { until } from "../../../support/harness/waiting.ts";
+import { installBundle } from "../../bundled.ts";
 import type { Ends } from "../../../src/core/input.ts";
 
 /** A runtime's name, and the command that runs a file in it. */

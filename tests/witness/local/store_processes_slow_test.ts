@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
-import { capture } from "../../../scripts/base/process.ts";
-import { missingServer, startPostgres } from "../../support/harness/servers.ts";
+import { capture } from "../../../support/base/process.ts";
+import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { BRISK } from "./member_scenes.ts";
 import { DENO, install, NODE, Stage } from "./stage.ts";
 

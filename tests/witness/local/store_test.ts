@@ -8,8 +8,8 @@ import { checkWitness } from "../../../src/testing/mod.ts";
 import { local, type LocalOptions } from "../../../src/witness/local.ts";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { inDirectory } from "./directory.ts";
-import { quiet } from "../../support/harness/members.ts";
-import { LACKS } from "../../support/harness/system.ts";
+import { quiet } from "../../../support/harness/members.ts";
+import { LACKS } from "../../../support/harness/system.ts";
 import { skipIf } from "../../tools.ts";
 
 const { signal } = new AbortController();

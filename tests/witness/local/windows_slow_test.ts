@@ -3,14 +3,14 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync, readdirSync } from "node:fs";
 import { currentNpm } from "../../../scripts/build_npm.ts";
-import { installWith } from "../../support/harness/packages.ts";
+import { installWith } from "../../../support/harness/packages.ts";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { BRISK } from "./member_scenes.ts";
 import { end, Prover } from "./prover.ts";
 import { install, NODE, Stage } from "./stage.ts";
-import { mustRun } from "../../../scripts/base/process.ts";
-import { missingServer, startPostgres } from "../../support/harness/servers.ts";
+import { mustRun } from "../../../support/base/process.ts";
+import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { skipIf } from "../../tools.ts";
 import { missingWine, startWine, type Wine } from "./wine.ts";
 

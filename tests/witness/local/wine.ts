@@ -5,8 +5,8 @@
  */
 
 import { existsSync } from "node:fs";
-import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
-import { capture, mustRun } from "../../../scripts/base/process.ts";
+import { INSTALL, NPM } from "../../../support/base/runtimes.ts";
+import { capture, mustRun } from "../../../support/base/process.ts";
 
 /** A Windows of its own. */
 export interface Wine extends AsyncDisposable {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { KV_TOKEN, startKvConnect } from "../../support/harness/deno_kv_servers.ts";
+import { KV_TOKEN, startKvConnect } from "../../../support/harness/deno_kv_servers.ts";
 import { denoKv } from "../../../src/witness/deno_kv.ts";
 import type { RunningStore, Subject } from "./subject.ts";
 

@@ -6,8 +6,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
-import { QUICK } from "../../support/harness/members.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { QUICK } from "../../../support/harness/members.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { runOnce, schedule } from "../../../src/jobs/mod.ts";
 import type { OwnClient, RunningStore } from "./subject.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { startMongodb, startReplicaSet } from "../../support/harness/mongodb_servers.ts";
-import { missingServer } from "../../support/harness/servers.ts";
+import { startMongodb, startReplicaSet } from "../../../support/harness/mongodb_servers.ts";
+import { missingServer } from "../../../support/harness/servers.ts";
 import { mongodb } from "../../../src/witness/mongodb.ts";
 import type { RunningStore, Subject } from "./subject.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
-import { missingServer, type Server } from "../../support/harness/servers.ts";
+import { startMariadb, startMysql } from "../../../support/harness/mysql_servers.ts";
+import { missingServer, type Server } from "../../../support/harness/servers.ts";
 import { mysql } from "../../../src/witness/mysql.ts";
 import type { RunningStore, Subject } from "./subject.ts";
 

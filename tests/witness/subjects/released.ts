@@ -4,7 +4,13 @@
  * @module
  */
 
-import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } from "../../support/harness/servers.ts";
+import {
+  DURABLE_REDIS,
+  missingServer,
+  type Server,
+  startPostgres,
+  startRedis,
+} from "../../../support/harness/servers.ts";
 import { local, postgres, redis } from "../../../src/witness/mod.ts";
 import { openPool, pg } from "../postgres_clients.ts";
 import { io, ioredis6 } from "../redis_clients.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { BUCKET, S3_LOGIN, startMinio } from "../../support/harness/s3_servers.ts";
-import { missingServer } from "../../support/harness/servers.ts";
+import { BUCKET, S3_LOGIN, startMinio } from "../../../support/harness/s3_servers.ts";
+import { missingServer } from "../../../support/harness/servers.ts";
 import { s3 } from "../../../src/witness/s3.ts";
 import type { Subject } from "./subject.ts";
 

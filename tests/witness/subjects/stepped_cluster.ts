@@ -16,9 +16,9 @@ import type { Bind } from "../../../src/transport/datagram.ts";
 import { bindUdp } from "../../../src/transport/udp.ts";
 import { parseRecord } from "../../../src/wire/record_text.ts";
 import { serve } from "../../../src/worker/serve.ts";
-import { freeAddresses } from "../../support/harness/addresses.ts";
-import { quiet } from "../../support/harness/members.ts";
-import { until } from "../../support/harness/waiting.ts";
+import { freeAddresses } from "../../../support/harness/addresses.ts";
+import { quiet } from "../../../support/harness/members.ts";
+import { until } from "../../../support/harness/waiting.ts";
 import { NEVER } from "../support.ts";
 
 export const TIMEOUT = 1000;

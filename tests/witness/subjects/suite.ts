@@ -5,8 +5,8 @@
  */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { runBlocked } from "../../support/harness/blocked.ts";
-import { runCli } from "../../support/harness/command.ts";
+import { runBlocked } from "../../../support/harness/blocked.ts";
+import { runCli } from "../../../support/harness/command.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
 import { eventually, NEVER } from "../support.ts";
 import { Fleet } from "./fleet.ts";

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { freeAddresses } from "../../../../tests/support/harness/addresses.ts";
-import { readLines } from "../../../../tests/support/harness/lines.ts";
-import { ROOT } from "../../../base/process.ts";
+import { freeAddresses } from "../../../../support/harness/addresses.ts";
+import { readLines } from "../../../../support/harness/lines.ts";
+import { ROOT } from "../../../../support/base/process.ts";
 
 /** A probe's report. */
 interface ProcessUsage {

@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { assertEquals } from "@std/assert";
-import { until } from "../../../support/harness/waiting.ts";
+import { until } from "../../../../support/harness/waiting.ts";
 import { runCourier } from "../../../../src/cli/exec/guard/courier.ts";
-import { LACKS } from "../../../support/harness/system.ts";
+import { LACKS } from "../../../../support/harness/system.ts";
 import { skipIf } from "../../../tools.ts";
 
 Deno.test(skipIf(LACKS.processGroups, "the courier sends nothing while a process of the group is left"), async () => {

@@ -4,8 +4,8 @@ import { assertEquals } from "@std/assert";
 import { spawn } from "node:child_process";
 import { scriptArguments } from "../../../../src/cli/exec/shared/script_arguments.ts";
 import { trySignal } from "../../../../src/cli/exec/shared/signals.ts";
-import { LACKS } from "../../../support/harness/system.ts";
-import { until } from "../../../support/harness/waiting.ts";
+import { LACKS } from "../../../../support/harness/system.ts";
+import { until } from "../../../../support/harness/waiting.ts";
 import { skipIf } from "../../../tools.ts";
 
 const HOUR = 3_600_000;

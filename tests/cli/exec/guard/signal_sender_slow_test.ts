@@ -5,9 +5,9 @@ import { assertEquals } from "@std/assert";
 import { LOST } from "../../../../src/cli/exec/member/execute.ts";
 import { SignalSender } from "../../../../src/cli/exec/guard/signal_sender.ts";
 import { temporaryFolder } from "../../../repository_copy.ts";
-import { Child } from "../../../support/harness/child.ts";
-import { LACKS } from "../../../support/harness/system.ts";
-import { until } from "../../../support/harness/waiting.ts";
+import { Child } from "../../../../support/harness/child.ts";
+import { LACKS } from "../../../../support/harness/system.ts";
+import { until } from "../../../../support/harness/waiting.ts";
 import { toolTest } from "../../../tools.ts";
 import { ENDLESS, linuxTest, MAX_WAIT, Trial } from "../../trial.ts";
 

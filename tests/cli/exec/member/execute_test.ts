@@ -1,9 +1,9 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assertEquals, assertLessOrEqual, assertMatch } from "@std/assert";
-import { block, until } from "../../../support/harness/waiting.ts";
+import { block, until } from "../../../../support/harness/waiting.ts";
 import { LOST } from "../../../../src/cli/exec/member/execute.ts";
-import { LACKS } from "../../../support/harness/system.ts";
+import { LACKS } from "../../../../support/harness/system.ts";
 import { skipIf } from "../../../tools.ts";
 import { sweep } from "../../guard_family.ts";
 import { CLEANS_UP, ENDLESS, linuxTest, LOOP, MAX_WAIT, TIMEOUT, Trial } from "../../trial.ts";

@@ -6,7 +6,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { JobCommand } from "../../../../src/cli/exec/member/job_command.ts";
 import { StoppedRun } from "../../../../src/jobs/context.ts";
 import { temporaryFolder } from "../../../repository_copy.ts";
-import { LACKS } from "../../../support/harness/system.ts";
+import { LACKS } from "../../../../support/harness/system.ts";
 import { skipIf } from "../../../tools.ts";
 import { type Family, familyIn, SHOWS_GUARD, sweep } from "../../guard_family.ts";
 import { UNTIL_ALLOWED } from "../../job_stage.ts";

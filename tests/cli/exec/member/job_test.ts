@@ -8,9 +8,9 @@ import { JobCommand } from "../../../../src/cli/exec/member/job_command.ts";
 import { commandFailure, guardExit, guardFailure } from "../../../../src/cli/exec/member/start_failure.ts";
 import { StoppedRun } from "../../../../src/jobs/context.ts";
 import { FakeDemocracy } from "../../../../src/testing/fake_democracy.ts";
-import { mapStore } from "../../../support/harness/map_store.ts";
-import { quiet } from "../../../support/harness/members.ts";
-import { LACKS } from "../../../support/harness/system.ts";
+import { mapStore } from "../../../../support/harness/map_store.ts";
+import { quiet } from "../../../../support/harness/members.ts";
+import { LACKS } from "../../../../support/harness/system.ts";
 import { skipIf } from "../../../tools.ts";
 
 const ENDLESS = 600_000;

@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { assertEquals } from "@std/assert";
-import { sleep } from "../../../support/harness/waiting.ts";
+import { sleep } from "../../../../support/harness/waiting.ts";
 import { Group, isBusyByPs } from "../../../../src/cli/exec/shared/group.ts";
 import { parseStat } from "../../../../src/cli/exec/shared/proc.ts";
-import { LACKS } from "../../../support/harness/system.ts";
+import { LACKS } from "../../../../support/harness/system.ts";
 import { skipIf } from "../../../tools.ts";
 
 Deno.test(

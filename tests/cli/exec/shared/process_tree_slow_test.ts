@@ -8,7 +8,7 @@ import { LOST } from "../../../../src/cli/exec/member/execute.ts";
 import { statOf } from "../../../../src/cli/exec/shared/proc.ts";
 import { ProcessTree } from "../../../../src/cli/exec/shared/process_tree.ts";
 import { trySignal } from "../../../../src/cli/exec/shared/signals.ts";
-import { block, sleep, until } from "../../../support/harness/waiting.ts";
+import { block, sleep, until } from "../../../../support/harness/waiting.ts";
 import { CLEANS_UP, ENDLESS, linuxTest, LOOP, MAX_WAIT, Trial } from "../../trial.ts";
 
 const STUBBORN = `sh -c 'trap "" TERM; echo $$; exec sleep 100'`;

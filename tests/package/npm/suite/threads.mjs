@@ -74,7 +74,9 @@ it("once() and on() of node:events leave no listener, and once() rejects when th
 const skip = process.platform === "win32" && "Windows has no SIGSTOP";
 
 it("a thread's first look after SIGSTOP sees no lead", { skip }, async () => {
-  const flags = "Deno" in globalThis ? ["run", "-A", "--quiet", "--import-map=../../../npm_only.import_map.json"] : [];
+  const flags = "Deno" in globalThis
+    ? ["run", "-A", "--quiet", "--import-map=../../../../support/npm_only.import_map.json"]
+    : [];
   const options = { cwd: import.meta.dirname, timeout: 60_000, killSignal: "SIGKILL" };
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, "stopped.mjs"], options);
   assert.match(stdout, /^\[\d+,null\]\n$/);

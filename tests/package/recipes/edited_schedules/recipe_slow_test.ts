@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertNotEquals, assertRejects } from "@std/assert";
 import pg from "npm:pg@^8";
-import { docBlock } from "../../../doc_pages.ts";
-import { freeAddresses } from "../../../support/harness/addresses.ts";
-import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
+import { freeAddresses } from "../../../../support/harness/addresses.ts";
+import { missingServer, startPostgres } from "../../../../support/harness/servers.ts";
 import { skipIf } from "../../../tools.ts";
 import { Project } from "../project.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { OUTPUT } from "../../../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../../../scripts/npm/runtimes.ts";
+import { fetchRuntime } from "../../../../support/base/runtimes.ts";
 import { makeAuthority, makeCertificate } from "../../../kubernetes/fake/certificate.ts";
 import { PACKAGES, WITH_MIDDLEWARE, writeSnippet } from "./middleware.ts";
 import { assertSameBothWays } from "./scenes.ts";

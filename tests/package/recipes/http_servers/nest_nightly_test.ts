@@ -1,7 +1,7 @@
 /** The snippet for NestJS, compiled with the example's settings. */
 
 import { assertEquals } from "@std/assert";
-import { docBlock } from "../../../doc_pages.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
 import { readExample } from "../../../examples.ts";
 import {
   assertDrains,

@@ -1,7 +1,7 @@
 /** The snippets for Next.js, in a standalone build with a `basePath`. */
 
 import { assertEquals } from "@std/assert";
-import { docBlock } from "../../../doc_pages.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
 import { readExample } from "../../../examples.ts";
 import {
   assertExits,

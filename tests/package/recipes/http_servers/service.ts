@@ -8,8 +8,8 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
-import { docBlock } from "../../../doc_pages.ts";
-import { freePort } from "../../../support/harness/servers.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
+import { freePort } from "../../../../support/harness/servers.ts";
 import { Project } from "../project.ts";
 
 export const LOCAL = '...local("shop"), timeout: 4000, patience: 60_000';

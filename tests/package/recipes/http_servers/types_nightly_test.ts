@@ -1,7 +1,7 @@
 /** The snippets as strict TypeScript, with the frameworks' own types. `nest_nightly_test.ts` compiles that for NestJS. */
 
 import { assertEquals } from "@std/assert";
-import { docBlock, docBlocks, readPages } from "../../../doc_pages.ts";
+import { docBlock, docBlocks, readPages } from "../../../../support/harness/doc_pages.ts";
 import { Project } from "../project.ts";
 import { PACKAGES } from "./middleware.ts";
 

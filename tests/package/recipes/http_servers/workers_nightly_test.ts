@@ -1,8 +1,8 @@
 /** The snippet for four workers on one port, under `node:cluster` and PM2. Its drain runs in real time. */
 
 import { assert, assertEquals } from "@std/assert";
-import { docBlock } from "../../../doc_pages.ts";
-import { sleep } from "../../../support/harness/waiting.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
+import { sleep } from "../../../../support/harness/waiting.ts";
 import { assertExits, assertSameBothWays, assertUsual } from "./scenes.ts";
 import { LISTEN, MIRROR, MIRROR_IN_EXPRESS, OBSERVE, Service, USUAL } from "./service.ts";
 

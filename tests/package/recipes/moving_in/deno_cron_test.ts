@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import * as jobs from "../../../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../../../src/testing/mod.ts";
-import { docBlock } from "../../../doc_pages.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
 
 const RECIPE = await docBlock("js", "// In place of Deno.cron");
 const WEEK = 7 * 86_400_000;

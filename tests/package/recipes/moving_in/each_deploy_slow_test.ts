@@ -4,10 +4,10 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ClosedError } from "../../../../mod.ts";
 import * as jobs from "../../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../../src/testing/mod.ts";
-import { docBlock } from "../../../doc_pages.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
 import { env, oncePerRelease } from "../once_per_release.ts";
 import { withPattern } from "../project.ts";
-import { collecting } from "../../../support/harness/logged.ts";
+import { collecting } from "../../../../support/harness/logged.ts";
 
 const RECIPE = withPattern(await docBlock("js", "// RELEASE must be new"), "1 0 * * *");
 const AsyncFunction = (async () => {}).constructor;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { docBlock } from "../../../doc_pages.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
 import { withPattern } from "../project.ts";
 
 /** The sources of two releases. */

@@ -6,7 +6,7 @@
 
 import { assert } from "@std/assert";
 import type { ChildProcess } from "node:child_process";
-import { sendSignal } from "../../../../scripts/base/signals.ts";
+import { sendSignal } from "../../../../support/base/signals.ts";
 import type { Project, Step } from "../project.ts";
 import type { Move } from "./releases.ts";
 

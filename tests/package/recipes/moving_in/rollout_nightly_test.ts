@@ -2,8 +2,8 @@
 
 import { assertRejects } from "@std/assert";
 import ts from "typescript";
-import { mustRun } from "../../../../scripts/base/process.ts";
-import { missingServer, startPostgres, startRedis } from "../../../support/harness/servers.ts";
+import { mustRun } from "../../../../support/base/process.ts";
+import { missingServer, startPostgres, startRedis } from "../../../../support/harness/servers.ts";
 import { skipIf } from "../../../tools.ts";
 import { Project } from "../project.ts";
 import { ADVISORY_LOCK, NEST, NODE_CRON, PACKAGES, REDLOCK, WITHOUT_LOCK } from "./releases.ts";

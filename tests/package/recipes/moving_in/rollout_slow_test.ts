@@ -1,7 +1,7 @@
 /** The recipes of docs/moving-in.md beside what they replace. NestJS, more replicas and the controls run nightly. */
 
 import { assertStringIncludes } from "@std/assert";
-import { missingServer, startPostgres, startRedis } from "../../../support/harness/servers.ts";
+import { missingServer, startPostgres, startRedis } from "../../../../support/harness/servers.ts";
 import { skipIf } from "../../../tools.ts";
 import { Project } from "../project.ts";
 import { ADVISORY_LOCK, NODE_CRON, PACKAGES, REDLOCK } from "./releases.ts";

@@ -1,7 +1,7 @@
 /** The programs of docs/state-in-memory.md in a rolling deploy. `faults_nightly_test.ts` has crashes and freezes. */
 
 import { assert, assertEquals } from "@std/assert";
-import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
+import { missingServer, startPostgres } from "../../../../support/harness/servers.ts";
 import { skipIf } from "../../../tools.ts";
 import { ask, CLIENTS, ROOMS, Rooms, VERSIONS } from "./rooms.ts";
 

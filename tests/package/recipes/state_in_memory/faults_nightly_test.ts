@@ -3,9 +3,9 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { once } from "node:events";
 import process from "node:process";
-import { docBlock } from "../../../doc_pages.ts";
-import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
-import { sleep } from "../../../support/harness/waiting.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
+import { missingServer, startPostgres } from "../../../../support/harness/servers.ts";
+import { sleep } from "../../../../support/harness/waiting.ts";
 import { skipIf } from "../../../tools.ts";
 import { TcpRelay } from "../../../witness/faults/tcp_relay.ts";
 import { ask, CLIENTS, ROOMS, Rooms, shardOfSql } from "./rooms.ts";

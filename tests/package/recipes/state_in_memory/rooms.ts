@@ -11,10 +11,10 @@ import { request } from "node:http";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { OUTPUT } from "../../../../scripts/build_npm.ts";
-import { capture } from "../../../../scripts/base/process.ts";
-import { fetchRuntime } from "../../../../scripts/npm/runtimes.ts";
-import { docBlock } from "../../../doc_pages.ts";
-import { sleep } from "../../../support/harness/waiting.ts";
+import { capture } from "../../../../support/base/process.ts";
+import { fetchRuntime } from "../../../../support/base/runtimes.ts";
+import { docBlock } from "../../../../support/harness/doc_pages.ts";
+import { sleep } from "../../../../support/harness/waiting.ts";
 import { LISTEN, Service } from "../http_servers/service.ts";
 
 export const VERSIONS = {

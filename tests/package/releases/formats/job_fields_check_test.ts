@@ -1,8 +1,8 @@
 /** Today's jobs go on from the optional fields that a release has stored, and that no fixture holds. */
 
 import { assertEquals } from "@std/assert";
-import { mapStore } from "../../../support/harness/map_store.ts";
-import { quiet } from "../../../support/harness/members.ts";
+import { mapStore } from "../../../../support/harness/map_store.ts";
+import { quiet } from "../../../../support/harness/members.ts";
 import { fence } from "../../../../src/fence/mod.ts";
 import { holderOf } from "../../../../src/host/work/holder.ts";
 import * as today from "../../../../src/jobs/mod.ts";

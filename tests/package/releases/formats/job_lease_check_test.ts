@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import * as today from "../../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../../src/testing/mod.ts";
-import { quiet } from "../../../support/harness/members.ts";
+import { quiet } from "../../../../support/harness/members.ts";
 import { skipIf } from "../../../tools.ts";
 import { loadRelease, whyNoHistory } from "../history.ts";
 

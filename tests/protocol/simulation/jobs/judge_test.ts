@@ -1,19 +1,19 @@
 /** Each check of the seeds with jobs accepts one small history, and refuses another that differs in one value. */
 
 import { assertEquals } from "@std/assert";
-import { checkAccounts } from "../../../support/simulate/jobs/accounts.ts";
-import { checkCompletion } from "../../../support/simulate/jobs/completion.ts";
-import { checkCancels, checkGivenUp } from "../../../support/simulate/jobs/endings.ts";
-import { History } from "../../../support/simulate/jobs/history.ts";
-import { SECOND } from "../../../support/simulate/jobs/plan.ts";
+import { checkAccounts } from "../../../../support/simulate/jobs/accounts.ts";
+import { checkCompletion } from "../../../../support/simulate/jobs/completion.ts";
+import { checkCancels, checkGivenUp } from "../../../../support/simulate/jobs/endings.ts";
+import { History } from "../../../../support/simulate/jobs/history.ts";
+import { SECOND } from "../../../../support/simulate/jobs/plan.ts";
 import {
   checkNoneMissed,
   checkNoStarving,
   checkNoWait,
   hasRecovered,
-} from "../../../support/simulate/jobs/progress.ts";
-import { Safety } from "../../../support/simulate/jobs/safety.ts";
-import { EPOCH } from "../../../support/simulate/jobs/scene.ts";
+} from "../../../../support/simulate/jobs/progress.ts";
+import { Safety } from "../../../../support/simulate/jobs/safety.ts";
+import { EPOCH } from "../../../../support/simulate/jobs/scene.ts";
 
 const PERIOD = 5 * SECOND;
 const PLAN = {

@@ -5,8 +5,8 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { FAULTS, FIRST_SEED_WITH_JOBS } from "../../../support/simulate/jobs/plan.ts";
-import { include, noTotals, outcomeOf, replayCommand, seedsFrom } from "../../../support/simulate/sweep.ts";
+import { FAULTS, FIRST_SEED_WITH_JOBS } from "../../../../support/simulate/jobs/plan.ts";
+import { include, noTotals, outcomeOf, replayCommand, seedsFrom } from "../../../../support/simulate/sweep.ts";
 
 export const QUICK_SEEDS = 10;
 

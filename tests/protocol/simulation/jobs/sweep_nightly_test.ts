@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { outcomeOf } from "../../../support/simulate/sweep.ts";
-import { STORE_FAULTS } from "../../../support/simulate/jobs/store.ts";
+import { outcomeOf } from "../../../../support/simulate/sweep.ts";
+import { STORE_FAULTS } from "../../../../support/simulate/jobs/store.ts";
 import { QUICK_SEEDS, testSweep } from "./parts.ts";
 
 const RARE = [

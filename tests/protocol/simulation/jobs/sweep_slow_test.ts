@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { parseArguments } from "../../../../scripts/simulate.ts";
-import { FIRST_SEED_WITH_JOBS } from "../../../support/simulate/jobs/plan.ts";
-import { outcomeOf } from "../../../support/simulate/sweep.ts";
+import { FIRST_SEED_WITH_JOBS } from "../../../../support/simulate/jobs/plan.ts";
+import { outcomeOf } from "../../../../support/simulate/sweep.ts";
 import { QUICK_SEEDS, testSweep } from "./parts.ts";
 
 testSweep(0, QUICK_SEEDS);

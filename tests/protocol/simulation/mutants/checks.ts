@@ -4,8 +4,8 @@
  * @module
  */
 
-import { FIRST_SEED_WITH_DISKS } from "../../../support/simulate/world/disks.ts";
-import { FIRST_SEED_WITH_HOSTS } from "../../../support/simulate/world/witness_plan.ts";
+import { FIRST_SEED_WITH_DISKS } from "../../../../support/simulate/world/disks.ts";
+import { FIRST_SEED_WITH_HOSTS } from "../../../../support/simulate/world/witness_plan.ts";
 import type { Mutant } from "./mutant.ts";
 
 export const CHECKS: readonly Mutant[] = [

@@ -6,13 +6,13 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { capture, type RunResult } from "../../../../scripts/base/process.ts";
+import { capture, type RunResult } from "../../../../support/base/process.ts";
 import { edit } from "./edit.ts";
 import type { Change } from "./mutant.ts";
 import type { Finding, Search } from "./search.ts";
 
 const ROOT = new URL("../../../../", import.meta.url);
-const IMPORT_MAP = new URL("tests/npm_only.import_map.json", ROOT);
+const IMPORT_MAP = new URL("support/npm_only.import_map.json", ROOT);
 /** A bug may cause an endless loop: its process is killed after this many ms. It allows for a low priority. */
 const RUN_LIMIT = 840_000;
 

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { carryOf } from "../../../support/simulate/world/carry.ts";
-import { runWalk } from "../../../support/simulate/explore/run_walk.ts";
-import { FIRST_SEED_WITH_JOBS } from "../../../support/simulate/jobs/plan.ts";
-import { runJobSeed } from "../../../support/simulate/jobs/run_job_seed.ts";
-import { runSeed } from "../../../support/simulate/run_seed.ts";
-import { isCrowd } from "../../../support/simulate/faults/seed_plan.ts";
+import { carryOf } from "../../../../support/simulate/world/carry.ts";
+import { runWalk } from "../../../../support/simulate/explore/run_walk.ts";
+import { FIRST_SEED_WITH_JOBS } from "../../../../support/simulate/jobs/plan.ts";
+import { runJobSeed } from "../../../../support/simulate/jobs/run_job_seed.ts";
+import { runSeed } from "../../../../support/simulate/run_seed.ts";
+import { isCrowd } from "../../../../support/simulate/faults/seed_plan.ts";
 import * as core from "../../../../src/core/step.ts";
 import { playScene, type Scene, SCENES } from "../witness/scenes.ts";
 

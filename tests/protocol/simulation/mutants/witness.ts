@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Check } from "../../../support/simulate/checkers/failure.ts";
+import type { Check } from "../../../../support/simulate/checkers/failure.ts";
 import type { SCENES } from "../witness/scenes.ts";
 import { OUTAGE } from "../witness/stage.ts";
 import type { Change, Mutant } from "./mutant.ts";

@@ -5,12 +5,12 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { runWalk } from "../../../support/simulate/explore/run_walk.ts";
-import { measureCrowd, measureSteady } from "../../../support/simulate/fleet/measure.ts";
-import { runSeed } from "../../../support/simulate/run_seed.ts";
-import { include, noTotals, replayCommand, seedsFrom } from "../../../support/simulate/sweep.ts";
-import { carryOf } from "../../../support/simulate/world/carry.ts";
-import { FIRST_SEED_WITH_WITNESS } from "../../../support/simulate/world/witness_plan.ts";
+import { runWalk } from "../../../../support/simulate/explore/run_walk.ts";
+import { measureCrowd, measureSteady } from "../../../../support/simulate/fleet/measure.ts";
+import { runSeed } from "../../../../support/simulate/run_seed.ts";
+import { include, noTotals, replayCommand, seedsFrom } from "../../../../support/simulate/sweep.ts";
+import { carryOf } from "../../../../support/simulate/world/carry.ts";
+import { FIRST_SEED_WITH_WITNESS } from "../../../../support/simulate/world/witness_plan.ts";
 import * as core from "../../../../src/core/step.ts";
 
 const FAULTS = ["new pod", "deleted pod", "crash", "close", "offline", "slow witness", "lag", "erase", "stored"];

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { Failure } from "../../../support/simulate/checkers/failure.ts";
-import { EPOCH } from "../../../support/simulate/world/machine.ts";
+import { Failure } from "../../../../support/simulate/checkers/failure.ts";
+import { EPOCH } from "../../../../support/simulate/world/machine.ts";
 import type { Effect } from "../../../../src/core/effect.ts";
 import { type Member, OUTAGE, type Setting, Stage, TIMEOUT } from "./stage.ts";
 

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { carryOf } from "../../../support/simulate/world/carry.ts";
-import type { Core } from "../../../support/simulate/world/core.ts";
-import type { Machine, MachinePlan } from "../../../support/simulate/world/machine.ts";
-import { PROMPT_SERVICE, type WitnessPlan } from "../../../support/simulate/world/witness_plan.ts";
-import { World } from "../../../support/simulate/world/world.ts";
-import type { WorldPlan } from "../../../support/simulate/world/world_plan.ts";
+import { carryOf } from "../../../../support/simulate/world/carry.ts";
+import type { Core } from "../../../../support/simulate/world/core.ts";
+import type { Machine, MachinePlan } from "../../../../support/simulate/world/machine.ts";
+import { PROMPT_SERVICE, type WitnessPlan } from "../../../../support/simulate/world/witness_plan.ts";
+import { World } from "../../../../support/simulate/world/world.ts";
+import type { WorldPlan } from "../../../../support/simulate/world/world_plan.ts";
 import type { Effect } from "../../../../src/core/effect.ts";
 import type { Input } from "../../../../src/core/input.ts";
 import { currentOf, type RecordedSet } from "../../../../src/core/message/record.ts";

@@ -1,4 +1,4 @@
-import { FIRST_SEED_WITH_HOSTS, FIRST_SEED_WITH_PROOFS } from "../../../support/simulate/world/witness_plan.ts";
+import { FIRST_SEED_WITH_HOSTS, FIRST_SEED_WITH_PROOFS } from "../../../../support/simulate/world/witness_plan.ts";
 import { testFleet, testSweep } from "./parts.ts";
 
 // Many more are in sweep_nightly_test.ts.

@@ -6,8 +6,8 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { parting } from "../../../support/harness/relay.ts";
-import { sleep } from "../../../support/harness/waiting.ts";
+import { parting } from "../../../../support/harness/relay.ts";
+import { sleep } from "../../../../support/harness/waiting.ts";
 import type { Entry } from "./log.ts";
 import type { Held } from "./server.ts";
 import { type Instance, type Service, VOTE_LENGTH } from "./service.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { until } from "../../../support/harness/waiting.ts";
+import { until } from "../../../../support/harness/waiting.ts";
 
 /** A line of the log. Each type has only some of the fields. */
 export interface Entry {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../../support/harness/waiting.ts";
+import { sleep } from "../../../../support/harness/waiting.ts";
 import { readJobs } from "../../../../src/jobs/admin/listing.ts";
 import type { Entry, Log } from "./log.ts";
 

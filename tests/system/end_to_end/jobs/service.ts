@@ -8,10 +8,10 @@ import { assertEquals } from "@std/assert";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
-import { freeAddresses } from "../../../support/harness/addresses.ts";
-import { ROOT } from "../../../../scripts/base/process.ts";
-import { Relay } from "../../../support/harness/relay.ts";
-import { installBundle } from "../../../support/harness/bundled.ts";
+import { freeAddresses } from "../../../../support/harness/addresses.ts";
+import { ROOT } from "../../../../support/base/process.ts";
+import { Relay } from "../../../../support/harness/relay.ts";
+import { installBundle } from "../../../bundled.ts";
 import { Log } from "./log.ts";
 import { JOBS_CLUSTER, Server } from "./server.ts";
 

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { capture } from "../../../../scripts/base/process.ts";
-import { until } from "../../../support/harness/waiting.ts";
-import type { Network } from "../../../support/harness/netns/network.ts";
+import { capture } from "../../../../support/base/process.ts";
+import { until } from "../../../../support/harness/waiting.ts";
+import type { Network } from "../../../../support/harness/netns/network.ts";
 import type { Task, Word } from "./member.ts";
-import { Child } from "../../../support/harness/child.ts";
-import { sendSignal } from "../../../../scripts/base/signals.ts";
+import { Child } from "../../../../support/harness/child.ts";
+import { sendSignal } from "../../../../support/base/signals.ts";
 
 const MEMBER = "tests/system/netns/field/member.ts";
 const WORKER = "src/worker/main.ts";

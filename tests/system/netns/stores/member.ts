@@ -6,10 +6,10 @@
  */
 
 import { Democracy, type Options, type Witness } from "../../../../mod.ts";
-import { type Belief, BeliefLog } from "../../../support/harness/belief.ts";
-import { MachineClock } from "../../../support/harness/clock.ts";
-import { readLines } from "../../../support/harness/lines.ts";
-import { print } from "../../../../scripts/base/process.ts";
+import { type Belief, BeliefLog } from "../../../../support/harness/belief.ts";
+import { MachineClock } from "../../../../support/harness/clock.ts";
+import { readLines } from "../../../../support/harness/lines.ts";
+import { print } from "../../../../support/base/process.ts";
 import { postgres, redis } from "../../../../src/witness/mod.ts";
 
 /** The package through which a member reaches its store. */

@@ -5,11 +5,11 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { mustRun } from "../../../../scripts/base/process.ts";
-import { demotePostgres, DURABLE_REDIS, missingServer } from "../../../support/harness/servers.ts";
-import { sleep } from "../../../support/harness/waiting.ts";
-import { reasonAgainst } from "../../../support/harness/netns/ability.ts";
-import { isolated, parted } from "../../../support/harness/netns/faults.ts";
+import { mustRun } from "../../../../support/base/process.ts";
+import { demotePostgres, DURABLE_REDIS, missingServer } from "../../../../support/harness/servers.ts";
+import { sleep } from "../../../../support/harness/waiting.ts";
+import { reasonAgainst } from "../../../../support/harness/netns/ability.ts";
+import { isolated, parted } from "../../../../support/harness/netns/faults.ts";
 import { APPLICATION, type Instance, LASTING, PLACES, Site, STORE, TIMING } from "./site.ts";
 
 type Kind = "postgres" | "redis";

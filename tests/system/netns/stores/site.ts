@@ -5,13 +5,13 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { contradiction } from "../../../support/harness/belief.ts";
-import { ROOT } from "../../../../scripts/base/process.ts";
-import { type Server, startPostgres, startRedis } from "../../../support/harness/servers.ts";
-import { until } from "../../../support/harness/waiting.ts";
-import { Network } from "../../../support/harness/netns/network.ts";
+import { contradiction } from "../../../../support/harness/belief.ts";
+import { ROOT } from "../../../../support/base/process.ts";
+import { type Server, startPostgres, startRedis } from "../../../../support/harness/servers.ts";
+import { until } from "../../../../support/harness/waiting.ts";
+import { Network } from "../../../../support/harness/netns/network.ts";
 import type { Command, Driver, State, Task } from "./member.ts";
-import { Child } from "../../../support/harness/child.ts";
+import { Child } from "../../../../support/harness/child.ts";
 
 /** The member program. */
 export const APPLICATION = `${ROOT}/tests/system/netns/stores/member.ts`;
