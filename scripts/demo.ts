@@ -6,9 +6,9 @@
  */
 
 import { type Act, acts, type Outcome } from "./demo/acts.ts";
-import { Cluster } from "../support/harness/cluster.ts";
+import { ProcessCluster } from "../support/harness/process_cluster.ts";
 import { Screen, STDOUT } from "./demo/screen.ts";
-import { Stage } from "./demo/stage.ts";
+import { LiveTable } from "./demo/live_table.ts";
 import { table } from "../support/harness/table.ts";
 import { startPageDemo } from "./demo/ui.ts";
 import { DEFAULT_PORT } from "../support/harness/serve_page.ts";
@@ -79,7 +79,7 @@ function report(screen: Screen, outcome: Outcome): void {
   screen.print("");
 }
 
-async function playAll(cluster: Cluster, screen: Screen): Promise<Map<string, Outcome>> {
+async function playAll(cluster: ProcessCluster, screen: Screen): Promise<Map<string, Outcome>> {
   const outcomes = new Map<string, Outcome>();
   const play = async ({ name, story, lack, play }: Act, number: number): Promise<void> => {
     if (lack) return screen.print(screen.style("dim", `${number}. ${name} (skipped: ${lack})`), "");
@@ -93,8 +93,8 @@ async function playAll(cluster: Cluster, screen: Screen): Promise<Map<string, Ou
 }
 
 async function perform(count: number, screen: Screen): Promise<boolean> {
-  const cluster = await Cluster.start({ ...TIMING, count });
-  const stage = new Stage(cluster, screen);
+  const cluster = await ProcessCluster.start({ ...TIMING, count });
+  const stage = new LiveTable(cluster, screen);
   const killAll = (): void => {
     for (const member of cluster.members) member.signal("SIGKILL");
   };

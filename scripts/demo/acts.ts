@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Cluster, ClusterRecord } from "../../support/harness/cluster.ts";
+import type { ClusterRecord, ProcessCluster } from "../../support/harness/process_cluster.ts";
 import { pause } from "../../support/harness/stand.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import type { MemberProcess } from "../../support/harness/member_process.ts";
@@ -41,7 +41,7 @@ export interface Act {
   readonly story: readonly string[];
   /** Why this system cannot play it. */
   readonly lack?: string | false;
-  play(cluster: Cluster): Promise<Outcome>;
+  play(cluster: ProcessCluster): Promise<Outcome>;
 }
 
 /** The expected result of an act. */
@@ -54,12 +54,12 @@ interface Expectation {
 
 /** Disrupts the leader. Resolves with the machine time from which failover is measured. */
 type Disruption = (
-  cluster: Cluster,
+  cluster: ProcessCluster,
   leader: MemberProcess,
 ) => Promise<{ readonly at: number; readonly firstAnswer?: boolean }>;
 
 async function observe(
-  cluster: Cluster,
+  cluster: ProcessCluster,
   expected: Expectation,
   disrupt: Disruption,
 ): Promise<Outcome> {
@@ -120,7 +120,7 @@ async function block(leader: MemberProcess, ms: number): Promise<{ from: number;
 }
 
 /** Returns all acts. */
-export function acts({ interval, timeout, stallTimeout }: Cluster["settings"]): Act[] {
+export function acts({ interval, timeout, stallTimeout }: ProcessCluster["settings"]): Act[] {
   const short = Math.round(stallTimeout * 0.6);
   const long = stallTimeout + 2 * timeout;
   return [

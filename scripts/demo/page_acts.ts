@@ -5,7 +5,7 @@
  */
 
 import type { MemberAction } from "../../src/ui/page/roster.ts";
-import type { Cluster } from "../../support/harness/cluster.ts";
+import type { ProcessCluster } from "../../support/harness/process_cluster.ts";
 import type { MemberProcess } from "../../support/harness/member_process.ts";
 import { LACKS } from "../../support/harness/system.ts";
 
@@ -33,11 +33,11 @@ export function isMemberAction(value: unknown): value is MemberAction {
 export class PageActs {
   /** Indexes of the members on the minority side of the partition. */
   readonly apart = new Set<number>();
-  readonly #cluster: Cluster;
+  readonly #cluster: ProcessCluster;
   readonly #fail: (member: MemberProcess, error: unknown) => void;
 
   /** `fail` receives asynchronous errors. */
-  constructor(cluster: Cluster, fail: (member: MemberProcess, error: unknown) => void) {
+  constructor(cluster: ProcessCluster, fail: (member: MemberProcess, error: unknown) => void) {
     this.#cluster = cluster;
     this.#fail = fail;
   }

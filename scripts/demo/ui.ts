@@ -8,7 +8,7 @@ import { Chronicle } from "../../src/ui/chronicle.ts";
 import type { Change } from "../../src/ui/page/change.ts";
 import { parting, Relay } from "../../support/harness/relay.ts";
 import { servePage } from "../../support/harness/serve_page.ts";
-import { Cluster, type ClusterSettings } from "../../support/harness/cluster.ts";
+import { type ClusterSettings, ProcessCluster } from "../../support/harness/process_cluster.ts";
 import { isMemberAction, PageActs } from "./page_acts.ts";
 import { PageFeed } from "./page_feed.ts";
 
@@ -25,7 +25,7 @@ export interface PageDemo {
 }
 
 class Performance {
-  readonly #cluster: Cluster;
+  readonly #cluster: ProcessCluster;
   readonly #relay: Relay;
   readonly #acts: PageActs;
   readonly #feed: PageFeed;
@@ -33,7 +33,7 @@ class Performance {
   readonly #beats = new Set<number>();
   readonly #timer: ReturnType<typeof setInterval>;
 
-  constructor(cluster: Cluster, relay: Relay) {
+  constructor(cluster: ProcessCluster, relay: Relay) {
     this.#cluster = cluster;
     this.#relay = relay;
     const { interval, timeout, stallTimeout, count } = cluster.settings;
@@ -117,7 +117,7 @@ function read(text: string): { readonly id: unknown; readonly action: unknown } 
 /** Starts the processes and the page; the members join once the page can be seen. */
 export async function startPageDemo(settings: ClusterSettings, port: number): Promise<PageDemo> {
   const relay = new Relay();
-  const cluster = await Cluster.start({ ...settings, relay: (bound) => relay.open(bound) });
+  const cluster = await ProcessCluster.start({ ...settings, relay: (bound) => relay.open(bound) });
   const performance = new Performance(cluster, relay);
   try {
     const server = servePage("demo", port, (name, request) => performance.answer(name, request));

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Cluster, type ClusterRecord, type ClusterSettings } from "./cluster.ts";
+import { type ClusterRecord, type ClusterSettings, ProcessCluster } from "./process_cluster.ts";
 import { sleep } from "./waiting.ts";
 import type { MemberProcess } from "./member_process.ts";
 
@@ -29,9 +29,15 @@ export function named({ interval, timeout }: Timing): string {
 /** Runs `use` with a cluster of processes and always stops it afterwards. */
 export async function withProcesses<Result>(
   settings: Partial<ClusterSettings> & Timing,
-  use: (cluster: Cluster) => Promise<Result>,
+  use: (cluster: ProcessCluster) => Promise<Result>,
 ): Promise<Result> {
-  const cluster = await Cluster.start({ count: 3, stallTimeout: 10_000, sampleEvery: 1, statusEvery: 0, ...settings });
+  const cluster = await ProcessCluster.start({
+    count: 3,
+    stallTimeout: 10_000,
+    sampleEvery: 1,
+    statusEvery: 0,
+    ...settings,
+  });
   try {
     return await use(cluster);
   } finally {
@@ -53,7 +59,7 @@ export interface Displacement {
  * fault.
  */
 export async function displace(
-  cluster: Cluster,
+  cluster: ProcessCluster,
   deed: (leader: MemberProcess) => Promise<number>,
 ): Promise<Displacement> {
   const before = await cluster.agreed();
@@ -71,7 +77,10 @@ export async function displace(
 }
 
 /** Pauses the whole process, threads and all. */
-export async function pause(cluster: Cluster, leader: MemberProcess): Promise<{ at: number; firstAnswer: boolean }> {
+export async function pause(
+  cluster: ProcessCluster,
+  leader: MemberProcess,
+): Promise<{ at: number; firstAnswer: boolean }> {
   leader.signal("SIGSTOP");
   const at = cluster.clock.now();
   await sleep(3 * cluster.settings.timeout);

@@ -48,7 +48,7 @@ function isThere(pid: number): boolean {
   }
 }
 
-class Cluster {
+class ExecMembers {
   readonly members: Command[] = [];
   readonly #guards = new Set<number>();
   readonly log: string;
@@ -105,7 +105,7 @@ class Cluster {
 }
 
 type Blow = (
-  cluster: Cluster,
+  cluster: ExecMembers,
   at: { readonly run: Run; readonly guard: number; readonly index: number },
 ) => Promise<void>;
 
@@ -134,7 +134,7 @@ const BLOWS: Readonly<Record<string, Blow>> = {
 
 Deno.test("exec: the command never runs twice at once, whichever process is killed or stopped", async () => {
   const log = await Deno.makeTempFile({ prefix: "democracy_exec_" });
-  const cluster = new Cluster(await freeAddresses(3), log);
+  const cluster = new ExecMembers(await freeAddresses(3), log);
   try {
     let at = await cluster.after(0);
     for (const blow of Object.values(BLOWS)) {

@@ -6,7 +6,7 @@ import type { LeadWork, WhileLeadingOptions } from "../../src/host/work/work.ts"
 import { Work } from "../../src/host/work/work.ts";
 
 /** A member whose leadership the test controls. */
-class Stage {
+class ScriptedLead {
   token: number | null = null;
   readonly over = new AbortController();
   readonly given: { reason: string; aside: number | undefined }[] = [];
@@ -60,7 +60,7 @@ const untilAborted: LeadWork<unknown> = ({ signal }) =>
   new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
 
 Deno.test("lead: work that throws has given the lead away before the promise rejects", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const led = stage.work.lead(() => Promise.reject(new RangeError("no")));
   const rejected = assertRejects(() => led, RangeError, "no").then(() => stage.token);
   await stage.elect(7);
@@ -69,7 +69,7 @@ Deno.test("lead: work that throws has given the lead away before the promise rej
 });
 
 Deno.test("lead: work that throws because the lead is lost gives nothing away", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const led = stage.work.lead(async (lead) => {
     await untilAborted(lead);
     throw lead.signal.reason;
@@ -82,7 +82,7 @@ Deno.test("lead: work that throws because the lead is lost gives nothing away", 
 });
 
 Deno.test("lead: work that the caller's signal ends has not failed", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const stop = new AbortController();
   const led = stage.work.lead(async (lead) => {
     await untilAborted(lead);
@@ -96,14 +96,14 @@ Deno.test("lead: work that the caller's signal ends has not failed", async () =>
 });
 
 Deno.test("lead: work that returns keeps the lead", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const led = stage.work.lead(({ token }) => token);
   await stage.elect(7);
   assertEquals([await led, stage.token, stage.given], [7, 7, []]);
 });
 
 Deno.test("whileLeading: once at every new lead, until the member is closed", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const tokens: number[] = [];
   const done = stage.work.whileLeading(({ token }) => void tokens.push(token));
   await stage.elect(7);
@@ -117,7 +117,7 @@ Deno.test("whileLeading: once at every new lead, until the member is closed", as
 });
 
 Deno.test("whileLeading: a failure gives up the lead, and consecutive failures back off up to the maximum", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const done = stage.work.whileLeading(() => Promise.reject(new Error("no database here")), {
     backoff: { first: 100, longest: 800 },
   });
@@ -135,7 +135,7 @@ Deno.test("whileLeading: a failure gives up the lead, and consecutive failures b
 });
 
 Deno.test("whileLeading: successful work resets the back-off", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   let fails = true;
   const done = stage.work.whileLeading(() => fails ? Promise.reject(new Error("no")) : undefined, {
     backoff: { first: 100, longest: 800 },
@@ -153,7 +153,7 @@ Deno.test("whileLeading: successful work resets the back-off", async () => {
 });
 
 Deno.test("whileLeading: work that throws because it was told to stop has not failed", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const done = stage.work.whileLeading(async (lead) => {
     await untilAborted(lead);
     throw lead.signal.reason;
@@ -167,7 +167,7 @@ Deno.test("whileLeading: work that throws because it was told to stop has not fa
 });
 
 Deno.test("whileLeading: a signal ends it once the work has ended, and gives the lead away", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const stop = new AbortController();
   let ended = false;
   const done = stage.work.whileLeading(async (lead) => {
@@ -182,7 +182,7 @@ Deno.test("whileLeading: a signal ends it once the work has ended, and gives the
 });
 
 Deno.test("whileLeading: a signal that aborts while it waits ends it, and so does one that has aborted", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const stop = new AbortController();
   const done = stage.work.whileLeading(untilAborted, { signal: stop.signal });
   stop.abort();
@@ -191,14 +191,14 @@ Deno.test("whileLeading: a signal that aborts while it waits ends it, and so doe
 });
 
 Deno.test("whileLeading: an election that fails for good is an error", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const done = stage.work.whileLeading(untilAborted);
   stage.close(new WorkerError("gone"));
   await assertRejects(() => done, WorkerError, "gone");
 });
 
 Deno.test("whileLeading: an invalid function or back-off is refused at once", async () => {
-  const { work } = new Stage();
+  const { work } = new ScriptedLead();
   const wrong: unknown = 5;
   await assertRejects(
     () => work.whileLeading(wrong as LeadWork<unknown>),
@@ -216,7 +216,7 @@ Deno.test("whileLeading: an invalid function or back-off is refused at once", as
 });
 
 Deno.test("lead: work begins though the lease seemed over when the election was reported", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   const led = stage.work.lead(({ token }) => token);
   stage.work.begin(7);
   await settled();
@@ -225,7 +225,7 @@ Deno.test("lead: work begins though the lease seemed over when the election was 
 });
 
 Deno.test("whileLeading: work begins again when a lease that seemed over was renewed at the last moment", async () => {
-  const stage = new Stage();
+  const stage = new ScriptedLead();
   let runs = 0;
   const serving = stage.work.whileLeading(async (lead) => {
     if (++runs === 2) return stage.close();
@@ -242,7 +242,7 @@ Deno.test("whileLeading: work begins again when a lease that seemed over was ren
 Deno.test("lead: work aborts at the end of a lease that nobody reports, and is not woken before", async () => {
   const clock = new VirtualClock(1);
   const waits: number[] = [];
-  const stage = new Stage({ ...SYSTEM_CLOCK, after: (ms, run) => (waits.push(ms), clock.after(ms, run)) });
+  const stage = new ScriptedLead({ ...SYSTEM_CLOCK, after: (ms, run) => (waits.push(ms), clock.after(ms, run)) });
   stage.remaining = 842;
   await stage.elect(7);
   const abortedAt = stage.work.lead((lead) => Promise.resolve(untilAborted(lead)).then(() => clock.now()));
@@ -254,7 +254,7 @@ Deno.test("lead: work aborts at the end of a lease that nobody reports, and is n
 
 Deno.test("whileLeading: work that has returned stops before it starts again, though no loss is reported", async () => {
   const clock = new VirtualClock(1);
-  const [stage, steps] = [new Stage(clock), []];
+  const [stage, steps] = [new ScriptedLead(clock), []];
   void stage.work.whileLeading(({ token, signal }) => {
     steps.push(`start ${token}`);
     signal.addEventListener("abort", () => steps.push(`stop ${token}`));
@@ -267,7 +267,7 @@ Deno.test("whileLeading: work that has returned stops before it starts again, th
 
 Deno.test("work that throws after an unreported expiry is aborted at once, and has not failed", async () => {
   for (const method of ["lead", "whileLeading"]) {
-    const stage = new Stage(new VirtualClock(1));
+    const stage = new ScriptedLead(new VirtualClock(1));
     let signal;
     stage.work[method]((lead) => {
       [signal, stage.token] = [lead.signal, null];

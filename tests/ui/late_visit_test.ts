@@ -10,7 +10,7 @@ import { quiet } from "../../support/harness/members.ts";
 import { storyFrom, traceOf } from "./stories.ts";
 
 /** A member and its page, on a wall clock that only the test moves. */
-class Stage {
+class MemberWithPage {
   readonly member = new FakeDemocracy({ timeout: 1000, logger: quiet });
   readonly page: MemberPage;
   readonly #realNow = Date.now;
@@ -56,7 +56,7 @@ class Stage {
 }
 
 Deno.test("a lead that nobody watched has its whole length, and so has the outage after it", async () => {
-  await using stage = new Stage();
+  await using stage = new MemberWithPage();
   await stage.member.elect();
   await stage.idle();
   await stage.member.lose();
@@ -66,7 +66,7 @@ Deno.test("a lead that nobody watched has its whole length, and so has the outag
 });
 
 Deno.test("a freeze counts as a lead if the lead outlasts it, and otherwise as neither lead nor outage", async () => {
-  await using stage = new Stage();
+  await using stage = new MemberWithPage();
   await stage.member.elect();
   stage.jump(5000);
   assertEquals((await stage.visit()).led, [{ from: 0, to: 5000 }]);
@@ -85,7 +85,7 @@ Deno.test("a freeze counts as a lead if the lead outlasts it, and otherwise as n
 });
 
 Deno.test("after the clock steps back, the page's time moves on and the witness's times agree with it", async () => {
-  await using stage = new Stage();
+  await using stage = new MemberWithPage();
   await stage.member.elect();
   stage.jump(-60_000);
   await stage.visit();
@@ -98,7 +98,7 @@ Deno.test("after the clock steps back, the page's time moves on and the witness'
 });
 
 Deno.test("a peer's lead has a date only if the member saw it begin", async () => {
-  await using stage = new Stage();
+  await using stage = new MemberWithPage();
   for (const id of ["b", "c"]) await stage.member.addPeer(id);
   await stage.member.elect({ id: "b" });
   stage.jump(700);
@@ -114,7 +114,7 @@ Deno.test("a peer's lead has a date only if the member saw it begin", async () =
 });
 
 Deno.test("an election is not dated by the visit", async () => {
-  await using stage = new Stage();
+  await using stage = new MemberWithPage();
   stage.member.election("orders");
   stage.jump(700);
   await stage.member.elect({ election: "orders" });
@@ -124,7 +124,7 @@ Deno.test("an election is not dated by the visit", async () => {
 });
 
 Deno.test("an open page hears from a member at which nothing changes", async () => {
-  await using stage = new Stage();
+  await using stage = new MemberWithPage();
   await stage.member.ready;
   const reader = stage.page.respond("changes", "visitor")!.body!.getReader();
   await reader.read();

@@ -4,7 +4,7 @@ import { PageFeed, type Watched } from "../../scripts/demo/page_feed.ts";
 import { Trace } from "../../src/ui/page/trace.ts";
 
 /** Members scripted by the test, and the trace that the page builds from them. */
-class Stage {
+class ScriptedFeed {
   readonly trace = new Trace();
   readonly members: Watched[] = ["m1", "m2", "m3"].map((id) => ({ id, condition: "starting", status: undefined }));
   readonly #feed = new PageFeed({ members: this.members, addresses: [], weightOf: () => 1 });
@@ -36,8 +36,8 @@ class Stage {
   }
 }
 
-function blockedLeader(): Stage {
-  const stage = new Stage();
+function blockedLeader(): ScriptedFeed {
+  const stage = new ScriptedFeed();
   stage.says("m1", 100, "m1", 7);
   for (const id of ["m2", "m3"]) stage.says(id, 110, "m1");
   assertEquals(stage.leadersAt(120), ["m1"]);

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Cluster } from "../../../support/harness/cluster.ts";
+import type { ProcessCluster } from "../../../support/harness/process_cluster.ts";
 import type { MemberProcess } from "../../../support/harness/member_process.ts";
 import type { Usage } from "../../../support/harness/protocol.ts";
 import { DEFAULT_TIMING, withProcesses } from "../../../support/harness/stand.ts";
@@ -48,14 +48,14 @@ async function allLed(members: readonly MemberProcess[], elections: number, at: 
 }
 
 /** Returns the member that leads the most elections, and the others. */
-async function leaderOfMost({ members }: Cluster): Promise<[MemberProcess, MemberProcess[]]> {
+async function leaderOfMost({ members }: ProcessCluster): Promise<[MemberProcess, MemberProcess[]]> {
   const shares = await Promise.all(members.map((member) => member.ask({ name: "leads" })));
   const most = Math.max(...shares.map(({ led }) => led));
   const first = members[shares.findIndex(({ led }) => led === most)]!;
   return [first, members.filter((member) => member !== first)];
 }
 
-async function usages(cluster: Cluster): Promise<Usage[]> {
+async function usages(cluster: ProcessCluster): Promise<Usage[]> {
   return await Promise.all(cluster.members.map((member) => member.ask({ name: "usage" })));
 }
 
@@ -63,7 +63,7 @@ async function usages(cluster: Cluster): Promise<Usage[]> {
 function withElections<Result>(
   elections: number,
   effort: Effort,
-  use: (cluster: Cluster, elected: number) => Promise<Result>,
+  use: (cluster: ProcessCluster, elected: number) => Promise<Result>,
 ): Promise<Result> {
   return withProcesses({ ...DEFAULT_TIMING, count: MEMBERS, sampleEvery: 0 }, async (cluster) => {
     await cluster.joinAll();
@@ -76,7 +76,7 @@ function withElections<Result>(
 }
 
 /** Closes the member with the most leads. Returns the ms until the others lead every election. */
-async function handOver(cluster: Cluster, elections: number): Promise<number> {
+async function handOver(cluster: ProcessCluster, elections: number): Promise<number> {
   const [leaving, others] = await leaderOfMost(cluster);
   const { at } = await leaving.ask({ name: "leave" });
   return await allLed(others, elections, at);

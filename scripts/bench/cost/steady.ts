@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Cluster } from "../../../support/harness/cluster.ts";
+import type { ProcessCluster } from "../../../support/harness/process_cluster.ts";
 import { IN_DENO, type Launch } from "../../../support/harness/member_process.ts";
 import { sleep } from "../../../support/harness/waiting.ts";
 import type { Usage } from "../../../support/harness/protocol.ts";
@@ -17,7 +17,7 @@ const COUNTS = [3, 10, 30];
 const START_LIMIT = 60_000;
 const MEBIBYTE = 2 ** 20;
 
-async function usages(cluster: Cluster): Promise<Usage[]> {
+async function usages(cluster: ProcessCluster): Promise<Usage[]> {
   return await Promise.all(cluster.members.map((member) => member.ask({ name: "usage" })));
 }
 

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Cluster } from "../../../support/harness/cluster.ts";
+import type { ProcessCluster } from "../../../support/harness/process_cluster.ts";
 import { IN_DENO } from "../../../support/harness/member_process.ts";
 import { DEFAULT_TIMING, displace, withProcesses } from "../../../support/harness/stand.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 
 /** Closes all members and starts them again. Resolves to the ms from the last `ready` until all know the leader. */
-async function restartAll(cluster: Cluster): Promise<number> {
+async function restartAll(cluster: ProcessCluster): Promise<number> {
   await Promise.all(cluster.members.map((member) => member.ask({ name: "leave" })));
   for (const member of cluster.members) member.status = undefined;
   await cluster.watch();

@@ -9,7 +9,7 @@ import type { Effort } from "../effort.ts";
 import type { System } from "./contenders.ts";
 import { leaderless, overlapOf } from "./gaps.ts";
 import type { Scene } from "./scenes.ts";
-import { MAX_WAIT, Stage } from "./stage.ts";
+import { MAX_WAIT, RecoveryRig } from "./recovery_rig.ts";
 
 /** A cell of the table. */
 export interface Turn {
@@ -29,7 +29,7 @@ export interface Recovery {
 
 /** Plays a turn on a new stage. Rejects if `signal` aborts, or if a member ends unasked. */
 export async function play({ scene, system }: Turn, effort: Effort, signal: AbortSignal): Promise<Recovery> {
-  await using stage = await Stage.open(system, effort, signal);
+  await using stage = await RecoveryRig.open(system, effort, signal);
   await scene.play(stage);
   const leader = await stage.steadyLeader(effort.ms(scene.maxWait ?? MAX_WAIT));
   const watched = { from: stage.countedFrom, to: Date.now() };

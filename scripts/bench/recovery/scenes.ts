@@ -8,7 +8,7 @@ import { isolated, udpClosed } from "../../../support/harness/netns/faults.ts";
 import type { Container } from "./container.ts";
 import type { StoreKind } from "./contenders.ts";
 import type { Ending } from "./instance.ts";
-import type { Stage } from "./stage.ts";
+import type { RecoveryRig } from "./recovery_rig.ts";
 
 /** A fault, and what an operator does about it. */
 export interface Scene {
@@ -23,7 +23,7 @@ export interface Scene {
   /** Whether it waits for the long outage to pass. */
   readonly isLong?: boolean;
   /** Calls `stage.count()` at the fault. The caller then waits for a steady leader. */
-  play(stage: Stage): Promise<void>;
+  play(stage: RecoveryRig): Promise<void>;
 }
 
 /** An end that the survivors notice, or that the machine proves. */
@@ -47,7 +47,7 @@ function restart(init: Container["init"], how: Ending): Scene["play"] {
   };
 }
 
-async function downAndUp(stage: Stage): Promise<void> {
+async function downAndUp(stage: RecoveryRig): Promise<void> {
   const plan = { machine: stage.machine(), init: "shell" } as const;
   await stage.found(await stage.containers(plan));
   stage.count();
@@ -55,7 +55,7 @@ async function downAndUp(stage: Stage): Promise<void> {
   await stage.start(await stage.containers(plan));
 }
 
-async function reboot(stage: Stage): Promise<void> {
+async function reboot(stage: RecoveryRig): Promise<void> {
   const containers = await stage.containers({ machine: stage.machine() });
   await stage.found(containers);
   stage.count();
@@ -65,13 +65,13 @@ async function reboot(stage: Stage): Promise<void> {
 }
 
 /** Returns new containers on the machines of these. */
-async function replace(stage: Stage, containers: readonly Container[]): Promise<Container[]> {
+async function replace(stage: RecoveryRig, containers: readonly Container[]): Promise<Container[]> {
   const made: Container[] = [];
   for (const { machine } of containers) made.push(...await stage.containers({ size: 1, machine }));
   return made;
 }
 
-async function rollback(stage: Stage): Promise<void> {
+async function rollback(stage: RecoveryRig): Promise<void> {
   const good = await stage.containers();
   await stage.found(good);
   await stage.end("stop");
@@ -86,7 +86,7 @@ async function rollback(stage: Stage): Promise<void> {
   await stage.start(await replace(stage, bad));
 }
 
-async function blueGreen(stage: Stage): Promise<void> {
+async function blueGreen(stage: RecoveryRig): Promise<void> {
   await stage.found(await stage.containers());
   const blue = stage.running;
   stage.count();
@@ -95,12 +95,12 @@ async function blueGreen(stage: Stage): Promise<void> {
   await stage.end("kill", blue);
 }
 
-async function firstStart(stage: Stage): Promise<void> {
+async function firstStart(stage: RecoveryRig): Promise<void> {
   stage.count();
   await stage.start(await stage.containers());
 }
 
-async function emptyRestart(stage: Stage): Promise<void> {
+async function emptyRestart(stage: RecoveryRig): Promise<void> {
   const { store } = stage;
   await stage.found(await stage.containers());
   stage.count();
@@ -113,14 +113,14 @@ async function emptyRestart(stage: Stage): Promise<void> {
   await stage.settle();
 }
 
-async function crashWithoutUdp(stage: Stage): Promise<void> {
+async function crashWithoutUdp(stage: RecoveryRig): Promise<void> {
   await stage.network.impose(...udpClosed());
   const leader = await stage.found(await stage.containers());
   stage.count();
   await leader.end("kill");
 }
 
-async function hostVanishes(stage: Stage): Promise<void> {
+async function hostVanishes(stage: RecoveryRig): Promise<void> {
   const leader = await stage.found(await stage.containers());
   stage.count();
   // The cut comes first, so that the store never learns that the connections have closed.
@@ -128,25 +128,25 @@ async function hostVanishes(stage: Stage): Promise<void> {
   await leader.end("kill");
 }
 
-async function takeStoreAway(stage: Stage): Promise<void> {
+async function takeStoreAway(stage: RecoveryRig): Promise<void> {
   stage.count();
   await stage.store.stop();
   await stage.wait(STORE_AWAY);
   await stage.store.start();
 }
 
-async function awayWhenSettled(stage: Stage): Promise<void> {
+async function awayWhenSettled(stage: RecoveryRig): Promise<void> {
   await stage.found(await stage.containers());
   await stage.settle();
   await takeStoreAway(stage);
 }
 
-async function awayOnOneMachine(stage: Stage): Promise<void> {
+async function awayOnOneMachine(stage: RecoveryRig): Promise<void> {
   await stage.found(await stage.containers({ machine: stage.machine() }));
   await takeStoreAway(stage);
 }
 
-async function killedWhenSettled(stage: Stage): Promise<void> {
+async function killedWhenSettled(stage: RecoveryRig): Promise<void> {
   const containers = await stage.containers();
   await stage.found(containers);
   await stage.settle();

@@ -9,7 +9,7 @@ import { Failure } from "../checkers/failure.ts";
 import { SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";
-import { Stage } from "./stage.ts";
+import { FormedCluster } from "./formed_cluster.ts";
 
 /** Timeouts after which a crash counts as never noticed, or a leader as never agreed on. */
 const LIMIT = 30;
@@ -29,7 +29,7 @@ interface Tally {
   leaderKept: number;
 }
 
-function strike<MemberState>(stage: Stage<MemberState>, tally: Tally): void {
+function strike<MemberState>(stage: FormedCluster<MemberState>, tally: Tally): void {
   stage.runToAnyMoment();
   const { watch, world } = stage;
   const before = stage.agreement()?.leader;
@@ -59,7 +59,7 @@ function strike<MemberState>(stage: Stage<MemberState>, tally: Tally): void {
   if (world.voters.filter(({ alive }) => alive).length < world.quorum) noLeader(stage);
 }
 
-function noteLeader<MemberState>(stage: Stage<MemberState>, tally: Tally, kept: boolean, begun: number): void {
+function noteLeader<MemberState>(stage: FormedCluster<MemberState>, tally: Tally, kept: boolean, begun: number): void {
   const { world } = stage;
   if (world.voters.filter(({ alive }) => alive).length < world.quorum) {
     tally.leaderless++;
@@ -72,13 +72,13 @@ function noteLeader<MemberState>(stage: Stage<MemberState>, tally: Tally, kept: 
 }
 
 /** Checks that no member leads without a quorum. */
-function noLeader<MemberState>(stage: Stage<MemberState>): void {
+function noLeader<MemberState>(stage: FormedCluster<MemberState>): void {
   const [leader] = stage.world.judge.believers(stage.now);
   if (leader !== undefined) throw new Failure(stage.now, "minority", `${leader.plan.name} leads without a quorum`);
 }
 
 function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
-  const stage = new Stage(core, setting);
+  const stage = new FormedCluster(core, setting);
   const tally: Tally = { half: [], all: [], leader: [], falsePositives: 0, leaderless: 0, leaderKept: 0 };
   let mended = 0;
   for (let time = 0; time < setting.amount; time++) {

@@ -10,7 +10,7 @@ import type { Machine } from "../world/machine.ts";
 import { inTimeouts, SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting, type Success, type Target } from "./experiment.ts";
-import { Stage } from "./stage.ts";
+import { FormedCluster } from "./formed_cluster.ts";
 
 /** Timeouts after which a crash counts as never noticed. */
 const LIMIT = 30;
@@ -32,7 +32,7 @@ interface Victim<MemberState> {
 }
 
 function crashOne<MemberState>(
-  stage: Stage<MemberState>,
+  stage: FormedCluster<MemberState>,
   spared: Machine<MemberState> | undefined,
 ): Detection & Victim<MemberState> {
   stage.runToAnyMoment();
@@ -54,7 +54,7 @@ function crashOne<MemberState>(
 }
 
 function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
-  const stage = new Stage(core, setting);
+  const stage = new FormedCluster(core, setting);
   const detections: Detection[] = [];
   let spared: Machine<MemberState> | undefined;
   for (let crash = 0; crash < setting.amount; crash++) {

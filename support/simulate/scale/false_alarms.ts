@@ -9,7 +9,7 @@ import { rate, SETTING_COLUMNS, settingCells } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting, type Success, type Table } from "./experiment.ts";
 import { slowDown } from "./slow.ts";
-import { Stage } from "./stage.ts";
+import { FormedCluster } from "./formed_cluster.ts";
 
 const HOUR = 3_600_000;
 
@@ -29,7 +29,7 @@ const ENOUGH = { events: 100_000, timeouts: 5 };
 const LONG = { members: 100, loss: 0.2 };
 
 function watchFor<MemberState>(core: Core<MemberState>, setting: Setting, slowShare: number): Run {
-  const stage = new Stage(core, setting);
+  const stage = new FormedCluster(core, setting);
   const { random } = stage;
   const slow = new Set(
     random.shuffle(stage.machines).slice(0, Math.round(setting.members * slowShare)).map(({ index }) => index),

@@ -10,7 +10,7 @@ import { Failure } from "../checkers/failure.ts";
 import { inTimeouts, SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";
-import { Stage } from "./stage.ts";
+import { FormedCluster } from "./formed_cluster.ts";
 
 /** Maximum wait for a leader, in timeouts. */
 const LIMIT = 30;
@@ -18,7 +18,7 @@ const MENDING = 30;
 
 const TARGET = { members: 1000, timeouts: 3 };
 
-function depose<MemberState>(stage: Stage<MemberState>): { readonly elected: number; readonly agreed: number } {
+function depose<MemberState>(stage: FormedCluster<MemberState>): { readonly elected: number; readonly agreed: number } {
   if (!stage.runUntil(() => stage.agreement() !== undefined, LIMIT * TIMEOUT)) {
     throw new Failure(stage.now, "convergence", "the members do not agree on a leader");
   }
@@ -35,7 +35,7 @@ function depose<MemberState>(stage: Stage<MemberState>): { readonly elected: num
 }
 
 function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
-  const stage = new Stage(core, setting);
+  const stage = new FormedCluster(core, setting);
   const elected: number[] = [];
   const agreed: number[] = [];
   for (let crash = 0; crash < setting.amount; crash++) {

@@ -7,7 +7,7 @@
 
 import * as core from "../../../src/core/step.ts";
 import { heapUsed } from "../../harness/heap.ts";
-import { Stage } from "./stage.ts";
+import { FormedCluster } from "./formed_cluster.ts";
 
 /** Total members to simulate, across several clusters if needed, so that unrelated garbage averages out. */
 const ENOUGH = 200;
@@ -15,7 +15,7 @@ const ENOUGH = 200;
 function probe(members: number): number {
   const clusters = Math.ceil(ENOUGH / members);
   const stages = Array.from({ length: clusters }, (_, index) => {
-    return new Stage(core, { members, loss: 0, seed: index + 1 });
+    return new FormedCluster(core, { members, loss: 0, seed: index + 1 });
   });
   const full = heapUsed();
   // Free only the members' state.

@@ -8,7 +8,7 @@ import type { Core } from "../world/core.ts";
 import { SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";
-import { Stage } from "./stage.ts";
+import { FormedCluster } from "./formed_cluster.ts";
 
 /** Minimum partition length in timeouts. It lasts until the halves have removed each other. */
 const APART = 15;
@@ -21,7 +21,7 @@ interface Reunion {
   readonly agreed: number;
 }
 
-function part<MemberState>(stage: Stage<MemberState>): Reunion {
+function part<MemberState>(stage: FormedCluster<MemberState>): Reunion {
   stage.runToAnyMoment();
   const { watch, world: { network } } = stage;
   const mixed = stage.random.shuffle(stage.machines).map(({ index }) => index);
@@ -45,7 +45,7 @@ function part<MemberState>(stage: Stage<MemberState>): Reunion {
 
 /** Returns the ms until the halves have removed each other. */
 function removeEachOther<MemberState>(
-  stage: Stage<MemberState>,
+  stage: FormedCluster<MemberState>,
   half: readonly number[],
   rest: readonly number[],
 ): number {
@@ -62,7 +62,7 @@ function removeEachOther<MemberState>(
 }
 
 function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
-  const stage = new Stage(core, setting);
+  const stage = new FormedCluster(core, setting);
   const reunions: Reunion[] = [];
   for (let time = 0; time < setting.amount; time++) {
     reunions.push(part(stage));

@@ -11,7 +11,7 @@ import { Failure } from "../checkers/failure.ts";
 import { rate } from "./cells.ts";
 import { INTERVAL } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting, type Success, type Target } from "./experiment.ts";
-import { Stage } from "./stage.ts";
+import { FormedCluster } from "./formed_cluster.ts";
 
 /** Encode one in this many messages. An odd number avoids aliasing with a member's send pattern. */
 const SAMPLE = 7;
@@ -41,7 +41,7 @@ class RoleCount {
 }
 
 function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
-  const stage = new Stage(core, setting);
+  const stage = new FormedCluster(core, setting);
   const leader = stage.agreement()?.leader;
   if (leader === undefined) throw new Failure(stage.now, "convergence", "the members do not agree on a leader");
   const roleOf = stage.machines.map(({ index, plan }): Role =>

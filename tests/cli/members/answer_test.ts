@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { answerOf } from "../../../src/cli/members/answer.ts";
 import { ElectionPages } from "../../../src/cli/members/paged_lists.ts";
 import { newStatus } from "../../../src/core/message/blank.ts";
-import { addressOf } from "./stage.ts";
+import { addressOf } from "./surveyed_cluster.ts";
 
 const entry = (election, term) => ({ election, stands: true, term });
 

@@ -5,7 +5,7 @@ import { LAST_RELEASE } from "../../../scripts/release/releases.ts";
 import { loadRelease, whyNoHistory } from "../../package/releases/history.ts";
 import { MODULES } from "../../protocol/virtual_cluster.ts";
 import { skipIf } from "../../tools.ts";
-import { comparable, isVisit, KINDS, Stage } from "./stage.ts";
+import { comparable, isVisit, KINDS, SurveyedCluster } from "./surveyed_cluster.ts";
 
 const SEALED = Object.entries(KINDS).filter(([, { secret, hasPeers }]) => secret !== undefined || !hasPeers);
 const suspicious = (stage) =>
@@ -48,7 +48,7 @@ for (const [name, kind] of Object.entries(KINDS)) {
   for (const size of kind.hasWitness ? [2, 6, 10] : [3]) {
     Deno.test(`${size} members with ${name} change nothing for questions that overlap their heartbeats`, async () => {
       // With a given outage, the cluster does not settle in the middle of the test.
-      await using stage = await Stage.start(
+      await using stage = await SurveyedCluster.start(
         { ...kind, size, calmAfter: 20_000 },
         kind.hasWitness && { outage: 15_000 },
       );
@@ -59,7 +59,7 @@ for (const [name, kind] of Object.entries(KINDS)) {
 
 for (const [name, kind] of SEALED) {
   Deno.test(`with ${name}, no member hears of a visit to another, even if its leave is lost`, async () => {
-    await using stage = await Stage.start({ ...kind, size: 6, calmAfter: 25_000 });
+    await using stage = await SurveyedCluster.start({ ...kind, size: 6, calmAfter: 25_000 });
     const host = stage.members.find((member) => !member.isLeader());
     // A knock, and then the ping and the ack of the visit.
     await stage.ask({ wantsAll: true, addresses: [host.source], wait: 200, send: killedAfter(3) });
@@ -72,7 +72,9 @@ for (const [name, kind] of SEALED) {
 }
 
 Deno.test("six members get no more voters because of visitors that are killed before their leave", async () => {
-  await using stage = await Stage.start({ ...KINDS["a witness"], size: 6, calmAfter: 20_000 }, { outage: 15_000 });
+  await using stage = await SurveyedCluster.start({ ...KINDS["a witness"], size: 6, calmAfter: 20_000 }, {
+    outage: 15_000,
+  });
   const before = await stateOf(stage);
   for (const { source } of [...stage.members, ...stage.members]) {
     await stage.ask({ wantsAll: true, addresses: [source], wait: 200, send: killedAfter(3) });
@@ -84,7 +86,7 @@ Deno.test("six members get no more voters because of visitors that are killed be
 
 Deno.test("a cluster settles at the same time whether it is asked or not", async () => {
   const settlesAt = async (isAsked) => {
-    await using stage = await Stage.start({ ...KINDS["a witness"], size: 2 });
+    await using stage = await SurveyedCluster.start({ ...KINDS["a witness"], size: 2 });
     const record = await stage.witness.read("app");
     while (await stage.witness.read("app") === record) {
       if (isAsked) await Promise.all([stage.ask({ wantsAll: true }), stage.ask({ wantsAll: true })]);
@@ -104,7 +106,7 @@ for (const name of ["a witness", "fixed voters"]) {
     const longest = async (isAsked) => {
       const gaps = [];
       for (let seed = 1; seed <= 8; seed++) {
-        await using stage = await Stage.start({ ...KINDS[name], seed });
+        await using stage = await SurveyedCluster.start({ ...KINDS[name], seed });
         for (let time = 0; isAsked && time < 10; time++) await stage.ask({ wantsAll: true });
         await stage.advance(25 * seed);
         const [former, began] = [stage.leader, stage.clock.now()];
@@ -122,7 +124,7 @@ for (const name of ["a witness", "fixed voters"]) {
 }
 
 Deno.test("30 members and a long list of elections arrive whole, although datagrams are lost", async () => {
-  await using stage = await Stage.start({ ...KINDS["a witness"], size: 30 });
+  await using stage = await SurveyedCluster.start({ ...KINDS["a witness"], size: 30 });
   for (let index = 0; index < 900; index++) stage.members[0].election(`${"a long name ".repeat(5)}${index}`);
   await stage.advance(5000);
   const belief = stage.belief();
@@ -135,7 +137,7 @@ Deno.test("30 members and a long list of elections arrive whole, although datagr
 Deno.test(skipIf(await whyNoHistory(), "members of the last release answer, and change nothing"), async () => {
   const code = await loadRelease(LAST_RELEASE.commit, ...MODULES);
   for (const kind of Object.values(KINDS)) {
-    await using stage = await Stage.start({ ...kind, code, size: 4, calmAfter: 20_000 });
+    await using stage = await SurveyedCluster.start({ ...kind, code, size: 4, calmAfter: 20_000 });
     assertEquals((await stage.ask()).leader, stage.belief().leader);
     await askOften(stage, 10);
   }

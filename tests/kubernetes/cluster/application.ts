@@ -10,7 +10,7 @@ import { capture } from "../../../support/base/process.ts";
 import type { AdminClient, Json } from "../../../support/kubernetes/admin_client.ts";
 import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
-import type { Cluster } from "./cluster.ts";
+import type { KubernetesCluster } from "./cluster.ts";
 import { eventually, PATIENCE } from "./eventually.ts";
 import { IMAGES } from "./images.ts";
 import type { PodEvent } from "./pod_logs.ts";
@@ -46,12 +46,12 @@ export class Application {
   readonly namespace: string;
   /** The working directory of shell commands. */
   readonly folder: string;
-  readonly #cluster: Cluster;
+  readonly #cluster: KubernetesCluster;
   readonly #admin: AdminClient;
   readonly #values: Json;
 
   /** Creates no resources yet. `values` are the options of `democracy manifests`. */
-  constructor(cluster: Cluster, namespace: string, folder: string, values: Json) {
+  constructor(cluster: KubernetesCluster, namespace: string, folder: string, values: Json) {
     this.#cluster = cluster;
     this.#admin = cluster.control.admin;
     this.namespace = namespace;

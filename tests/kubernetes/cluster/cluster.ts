@@ -27,7 +27,7 @@ export interface ClusterOptions {
 }
 
 /** A running cluster. */
-export class Cluster {
+export class KubernetesCluster {
   readonly control: Control;
   readonly network: ClusterNetwork;
   readonly logs: PodLogs;
@@ -49,7 +49,7 @@ export class Cluster {
   }
 
   /** Starts the cluster and waits until all nodes are ready. */
-  static async start(options: ClusterOptions, network: ClusterNetwork): Promise<Cluster> {
+  static async start(options: ClusterOptions, network: ClusterNetwork): Promise<KubernetesCluster> {
     const { folder, nodes, programs, pause, name } = options;
     const control = `${folder}/control`;
     await Deno.mkdir(control);
@@ -62,7 +62,7 @@ export class Cluster {
       return [number, await Node.start(options, pause)] as const;
     }));
     const logs = new PodLogs(nodes.map((node) => Node.logsIn(folderOf(node))));
-    const cluster = new Cluster(plane, network, new Map(started), logs, programs);
+    const cluster = new KubernetesCluster(plane, network, new Map(started), logs, programs);
     await cluster.#tryPods();
     return cluster;
   }

@@ -7,7 +7,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { sleep } from "../../../support/harness/waiting.ts";
 import type { Application, PodState } from "./application.ts";
-import type { Cluster } from "./cluster.ts";
+import type { KubernetesCluster } from "./cluster.ts";
 import { EVICTION_DELAY } from "./control.ts";
 import { eventually } from "./eventually.ts";
 import { PAUSE } from "./node.ts";
@@ -30,7 +30,7 @@ export async function deleteLeader(app: Application): Promise<void> {
 }
 
 /** Kills the leader's container. */
-export async function killLeader(app: Application, cluster: Cluster): Promise<void> {
+export async function killLeader(app: Application, cluster: KubernetesCluster): Promise<void> {
   const { pod, token } = await app.leader();
   const old = await app.pod(pod);
   app.markFault(pod);
@@ -99,7 +99,7 @@ export async function applyUnderQuota(app: Application): Promise<void> {
 /** Cuts off the leader's node until another pod leads and `meanwhile` is done. */
 export async function cutOffLeader(
   app: Application,
-  cluster: Cluster,
+  cluster: KubernetesCluster,
   meanwhile?: (pod: string) => Promise<unknown>,
 ): Promise<void> {
   const { pod, token } = await app.leader();
@@ -120,7 +120,7 @@ export async function cutOffLeader(
 /**
  * Disconnects the leader's node until its pod is evicted. A StatefulSet replaces the pod only after the node returns.
  */
-export async function loseNode(app: Application, cluster: Cluster): Promise<void> {
+export async function loseNode(app: Application, cluster: KubernetesCluster): Promise<void> {
   await cutOffLeader(app, cluster, async (pod) => {
     await eventually(`${pod} is Terminating`, async () => (await app.pod(pod)).isTerminating);
     await sleep(40_000 + 6 * TIMEOUT);
@@ -129,7 +129,7 @@ export async function loseNode(app: Application, cluster: Cluster): Promise<void
 }
 
 /** Separates the leader and one follower from the rest, for longer than Kubernetes waits before it evicts pods. */
-export async function cutOffMajority(app: Application, cluster: Cluster): Promise<void> {
+export async function cutOffMajority(app: Application, cluster: KubernetesCluster): Promise<void> {
   const { pod } = await app.leader();
   const pods = await app.pods();
   const stays = pods.find(({ name }) => name !== pod);
@@ -148,7 +148,7 @@ export async function cutOffMajority(app: Application, cluster: Cluster): Promis
 }
 
 /** Stops the API server for a minute. */
-export async function stopApiServer(_: Application, cluster: Cluster): Promise<void> {
+export async function stopApiServer(_: Application, cluster: KubernetesCluster): Promise<void> {
   await cluster.control.stopApiServer();
   await sleep(60_000);
   await cluster.control.startApiServer();

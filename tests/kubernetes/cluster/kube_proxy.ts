@@ -7,10 +7,14 @@
 import { capture, mustRun } from "../../../support/base/process.ts";
 import { Daemon } from "../../../support/kubernetes/daemon.ts";
 import { CONTROL, nodeName, SERVICES } from "./addresses.ts";
-import type { Cluster } from "./cluster.ts";
+import type { KubernetesCluster } from "./cluster.ts";
 
 /** Runs `use` beside kube-proxy, and then removes its rules. `folder` gets the log. */
-export async function withKubeProxy(cluster: Cluster, folder: string, use: () => Promise<void>): Promise<void> {
+export async function withKubeProxy(
+  cluster: KubernetesCluster,
+  folder: string,
+  use: () => Promise<void>,
+): Promise<void> {
   const { KUBECONFIG } = await cluster.control.kubectlEnvironment("kube-system");
   // The kernel wants a route before it applies the rules.
   await mustRun("ip", ["route", "replace", SERVICES, "dev", "br0"]);

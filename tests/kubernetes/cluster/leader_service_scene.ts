@@ -11,7 +11,7 @@ import { DEFAULTS } from "../../../src/base/limits.ts";
 import { sleep } from "../../../support/harness/waiting.ts";
 import { ROUTE_LIMITS } from "../../../src/kubernetes/limits.ts";
 import type { Application } from "./application.ts";
-import type { Cluster } from "./cluster.ts";
+import type { KubernetesCluster } from "./cluster.ts";
 import { cutOffLeader, killLeader } from "./disruptions.ts";
 import { eventually, PATIENCE } from "./eventually.ts";
 import { timeIn } from "./judge.ts";
@@ -46,7 +46,7 @@ export const LEADER_SERVICE_ROLLOUT_SCENE: Scene = {
   start: (app, cluster) => withKubeProxy(cluster, app.folder, () => rollOut(app)),
 };
 
-async function play(app: Application, cluster: Cluster): Promise<void> {
+async function play(app: Application, cluster: KubernetesCluster): Promise<void> {
   await crash(app, "container is killed", () => killLeader(app, cluster));
 
   const { token } = await app.leader();

@@ -8,7 +8,7 @@
 
 import { sleep } from "../../../support/harness/waiting.ts";
 import { Application } from "./application.ts";
-import { Cluster, type ClusterOptions } from "./cluster.ts";
+import { type ClusterOptions, KubernetesCluster } from "./cluster.ts";
 import { judge, type Period, safetyProblems, type Verdict } from "./judge.ts";
 import { ClusterNetwork } from "./network.ts";
 import type { Scene } from "./scene.ts";
@@ -39,7 +39,7 @@ export interface Line {
 const LANES = 4;
 
 /** Plays a scene, and returns the period whose timing counts, if any. */
-async function perform(scene: Scene, app: Application, cluster: Cluster): Promise<Period | undefined> {
+async function perform(scene: Scene, app: Application, cluster: KubernetesCluster): Promise<Period | undefined> {
   await cluster.schedulable();
   await app.makeNamespace();
   await (scene.start?.(app, cluster) ?? app.apply());
@@ -53,7 +53,7 @@ async function perform(scene: Scene, app: Application, cluster: Cluster): Promis
   return { from, to: (await app.leader()).at };
 }
 
-async function playScene(scene: Scene, cluster: Cluster, folder: string): Promise<Line> {
+async function playScene(scene: Scene, cluster: KubernetesCluster, folder: string): Promise<Line> {
   const begun = performance.now();
   const app = new Application(cluster, `scene${SCENES.indexOf(scene)}`, folder, { lease: true, ...scene.values });
   const errors: string[] = [];
@@ -86,8 +86,8 @@ function print(line: Line): void {
   console.log(JSON.stringify(line));
 }
 
-async function start(options: ClusterOptions): Promise<Cluster> {
-  const cluster = await Cluster.start(options, new ClusterNetwork(options.name, options.nodes));
+async function start(options: ClusterOptions): Promise<KubernetesCluster> {
+  const cluster = await KubernetesCluster.start(options, new ClusterNetwork(options.name, options.nodes));
   console.error(`cluster: the nodes ran pods after ${Math.round(performance.now() / 1000)} s`);
   await cluster.takeImages(await new Response(Deno.stdin.readable).json());
   return cluster;

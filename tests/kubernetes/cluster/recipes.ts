@@ -11,7 +11,7 @@ import { sleep } from "../../../support/harness/waiting.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import type { Application } from "./application.ts";
-import type { Cluster } from "./cluster.ts";
+import type { KubernetesCluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";
 import { PAUSE } from "./node.ts";
 import { TIMEOUT } from "./timing.ts";
@@ -105,7 +105,7 @@ export async function rollOutByEviction(app: Application): Promise<void> {
 }
 
 /** Runs the generated sidecar with `--ui`, and opens its page through `kubectl port-forward`. */
-export async function forwardToPage(app: Application, cluster: Cluster): Promise<void> {
+export async function forwardToPage(app: Application, cluster: KubernetesCluster): Promise<void> {
   await app.apply({}, (object) => {
     const [sidecar] = listAt(object, "spec", "template", "spec", "initContainers") as { args: string[] }[];
     sidecar?.args.push("--ui");

@@ -6,7 +6,7 @@
 
 import type { Json } from "../../../support/kubernetes/admin_client.ts";
 import type { Application } from "./application.ts";
-import type { Cluster } from "./cluster.ts";
+import type { KubernetesCluster } from "./cluster.ts";
 import type { Expectation } from "./judge.ts";
 import { INTERVAL, TIMEOUT } from "./timing.ts";
 
@@ -20,9 +20,9 @@ export interface Scene {
   /** Whether it disrupts the cluster itself, so that no other scene may run meanwhile. */
   readonly alone?: boolean;
   /** Starts the application. Defaults to applying the manifests. */
-  readonly start?: (app: Application, cluster: Cluster) => Promise<void>;
+  readonly start?: (app: Application, cluster: KubernetesCluster) => Promise<void>;
   /** Disrupts the application once it has a leader. */
-  readonly play?: (app: Application, cluster: Cluster) => Promise<void>;
+  readonly play?: (app: Application, cluster: KubernetesCluster) => Promise<void>;
   /** If omitted, the scene ends after `start`, and only safety is judged. */
   readonly expected?: Expectation;
 }

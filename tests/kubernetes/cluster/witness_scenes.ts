@@ -13,7 +13,7 @@ import { at, listAt } from "../../../src/kubernetes/json.ts";
 import { textIn } from "../../../src/kubernetes/annotated_lease.ts";
 import { parseRecord } from "../../../src/wire/record_text.ts";
 import type { Application, PodState } from "./application.ts";
-import type { Cluster } from "./cluster.ts";
+import type { KubernetesCluster } from "./cluster.ts";
 import { cutOffLeader, killLeader, restart } from "./disruptions.ts";
 import { eventually } from "./eventually.ts";
 import { IMAGES } from "./images.ts";
@@ -84,17 +84,17 @@ async function byRole(app: Application): Promise<PodState[]> {
   return (await app.pods()).toSorted((one, other) => Number(other.name === pod) - Number(one.name === pod));
 }
 
-async function kill(app: Application, cluster: Cluster, pods: readonly PodState[]): Promise<void> {
+async function kill(app: Application, cluster: KubernetesCluster, pods: readonly PodState[]): Promise<void> {
   for (const { name } of pods) app.markFault(name);
   await Promise.all(pods.map(({ node, containerId }) => cluster.node(node).node.killContainer(containerId)));
 }
 
-async function killFollower(app: Application, cluster: Cluster): Promise<void> {
+async function killFollower(app: Application, cluster: KubernetesCluster): Promise<void> {
   await kill(app, cluster, (await byRole(app)).slice(1));
   await sleep(2 * TIMEOUT);
 }
 
-async function killAll(app: Application, cluster: Cluster): Promise<void> {
+async function killAll(app: Application, cluster: KubernetesCluster): Promise<void> {
   const { token } = await app.leader();
   await kill(app, cluster, await app.pods());
   await app.leader(token);
@@ -103,7 +103,7 @@ async function killAll(app: Application, cluster: Cluster): Promise<void> {
 /** Keeps the pods' nodes from all others until `meanwhile` is done. */
 async function cutOff(
   app: Application,
-  cluster: Cluster,
+  cluster: KubernetesCluster,
   pods: readonly PodState[],
   meanwhile: () => Promise<unknown>,
 ): Promise<void> {
@@ -117,12 +117,12 @@ async function cutOff(
   }
 }
 
-async function cutOffFollower(app: Application, cluster: Cluster): Promise<void> {
+async function cutOffFollower(app: Application, cluster: KubernetesCluster): Promise<void> {
   await cutOff(app, cluster, (await byRole(app)).slice(1), () => sleep(2 * TIMEOUT));
 }
 
 /** Kubernetes replaces the pod by itself, because it has the ordinary tolerations. */
-async function loseOnlyNode(app: Application, cluster: Cluster): Promise<void> {
+async function loseOnlyNode(app: Application, cluster: KubernetesCluster): Promise<void> {
   const { token } = await app.leader();
   await cutOff(app, cluster, await app.pods(), () => app.leader(token));
 }
@@ -154,7 +154,7 @@ async function recordedOutage(app: Application): Promise<number> {
 }
 
 /** Only the long outage outlasts this minute without the API server, and the pods must first have run for that long. */
-async function killLeaderWithoutApi(app: Application, cluster: Cluster): Promise<void> {
+async function killLeaderWithoutApi(app: Application, cluster: KubernetesCluster): Promise<void> {
   assertLess(await recordedOutage(app), DEFAULTS.outage, "new pods should have the short outage");
   await eventually("the voters have the long outage", async () => await recordedOutage(app) >= DEFAULTS.outage);
   // Each member must have read that record.

@@ -1,14 +1,14 @@
 import { assert, assertEquals } from "@std/assert";
 import { clusterPlan, INTERVAL, TIMEOUT, weatherOf } from "../../../support/simulate/scale/cluster_plan.ts";
-import { Stage } from "../../../support/simulate/scale/stage.ts";
+import { FormedCluster } from "../../../support/simulate/scale/formed_cluster.ts";
 import { World } from "../../../support/simulate/world/world.ts";
 import * as core from "../../../src/core/step.ts";
 
-type Cluster = Stage<core.MemberState>;
+type Cluster = FormedCluster<core.MemberState>;
 
 /** Forms a cluster whose members can each process `capacity` datagrams per interval from then on. */
 function clusterOf(members: number, capacity = Infinity): Cluster {
-  const stage = new Stage(core, { members, seed: 1, loss: 0 });
+  const stage = new FormedCluster(core, { members, seed: 1, loss: 0 });
   stage.world.network.setWeather({ ...weatherOf(0), serviceTime: INTERVAL / capacity });
   return stage;
 }

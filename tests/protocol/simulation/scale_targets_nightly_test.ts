@@ -5,7 +5,7 @@ import { greatest, median } from "../../../support/harness/statistics.ts";
 import { INTERVAL, TIMEOUT } from "../../../support/simulate/scale/cluster_plan.ts";
 import type { Findings, Setting } from "../../../support/simulate/scale/experiment.ts";
 import { runSetting } from "../../../support/simulate/scale/experiments.ts";
-import { Stage } from "../../../support/simulate/scale/stage.ts";
+import { FormedCluster } from "../../../support/simulate/scale/formed_cluster.ts";
 
 const HUNDRED: Setting = { experiment: "", members: 100, loss: 0, seed: 1, amount: 1 };
 
@@ -67,7 +67,7 @@ Deno.test("at scale: metadata reaches all of 100 members by gossip, also in a bu
     states.set(config.boot, state);
     return state;
   };
-  const stage = new Stage({ ...core, createMember }, HUNDRED);
+  const stage = new FormedCluster({ ...core, createMember }, HUNDRED);
   const { machines, world } = stage;
   const metadata = JSON.stringify({ text: "x".repeat(501) });
   const expectKnown = (what: string, owners: typeof machines, intervals: number): void => {

@@ -20,7 +20,7 @@ import { World } from "../../../support/simulate/world/world.ts";
 
 /** Runs a transcript's commands and returns the transcript with their current output. */
 export function play<MemberState>(core: Core<MemberState>, transcript: string): string {
-  const stage = new Stage(core);
+  const stage = new ScenarioPlayer(core);
   const blocks = transcript.trimEnd().split(/\n\n+/);
   return blocks.map((block) => {
     const lines = block.split("\n");
@@ -31,7 +31,7 @@ export function play<MemberState>(core: Core<MemberState>, transcript: string): 
   }).join("\n\n") + "\n";
 }
 
-class Stage<MemberState> {
+class ScenarioPlayer<MemberState> {
   #core: Core<MemberState>;
   #world: World<MemberState> | undefined;
   #output: string[] = [];

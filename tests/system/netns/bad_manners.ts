@@ -6,12 +6,12 @@
 
 import { assertEquals, assertGreater } from "@std/assert";
 import { countHappenings } from "../../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { ClusterRecord } from "../../../support/harness/process_cluster.ts";
 import { ISOLATED } from "./cuts.ts";
 import { assertNoRemovals } from "./record.ts";
 import type { RelayProcess } from "./relay_process.ts";
 import type { Outcome, Scene } from "./scene.ts";
-import type { Stage } from "./stage.ts";
+import type { NamespacedMembers } from "./namespaced_members.ts";
 
 /** Maximum delay of a datagram, in ms. */
 export const JITTER = 200;
@@ -20,7 +20,7 @@ export const TWICE = 0.2;
 /** The observation period, in timeouts. */
 const LENGTH = 8;
 
-async function endure(stage: Stage, relay: RelayProcess): Promise<Outcome> {
+async function endure(stage: NamespacedMembers, relay: RelayProcess): Promise<Outcome> {
   const leader = await stage.begin();
   const before = await relay.deeds();
   await stage.hold(LENGTH);
@@ -49,7 +49,7 @@ export function badManners(relay?: RelayProcess): Scene[] {
   return [
     {
       name,
-      play(stage: Stage): Promise<Outcome> {
+      play(stage: NamespacedMembers): Promise<Outcome> {
         if (relay === undefined) throw new Error("There is no relay");
         return endure(stage, relay);
       },

@@ -6,13 +6,13 @@
 
 import { assertEquals } from "@std/assert";
 import { countHappenings } from "../../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { ClusterRecord } from "../../../support/harness/process_cluster.ts";
 import type { MemberProcess } from "../../../support/harness/member_process.ts";
 import { displacing } from "./displace.ts";
 import { deaf, isolated, mute, oneWay, parted } from "../../../support/harness/netns/faults.ts";
 import { assertNoRemovals, assertPowerless } from "./record.ts";
 import type { Outcome, Scene } from "./scene.ts";
-import type { Stage } from "./stage.ts";
+import type { NamespacedMembers } from "./namespaced_members.ts";
 
 function places(members: readonly MemberProcess[]): string[] {
   return members.map(({ id }) => id);
@@ -26,7 +26,7 @@ export const ISOLATED: Scene = displacing({
   cutsOff: true,
 });
 
-async function splitInThree(stage: Stage): Promise<Outcome> {
+async function splitInThree(stage: NamespacedMembers): Promise<Outcome> {
   const leader = await stage.begin();
   const [a, b, c, d] = stage.others(leader);
   if (a === undefined || b === undefined || c === undefined || d === undefined) throw new Error("Too few members");
@@ -49,7 +49,7 @@ async function splitInThree(stage: Stage): Promise<Outcome> {
 }
 
 /** Only the lightest member reaches a majority. Heavier members must not keep it from leading. */
-async function starAroundLightest(stage: Stage): Promise<Outcome> {
+async function starAroundLightest(stage: NamespacedMembers): Promise<Outcome> {
   const leader = await stage.begin();
   const center = stage.others(leader).at(-1);
   if (center === undefined) throw new Error("Too few members");

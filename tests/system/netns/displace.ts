@@ -6,18 +6,18 @@
 
 import { assertEquals } from "@std/assert";
 import { countHappenings } from "../../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { ClusterRecord } from "../../../support/harness/process_cluster.ts";
 import type { MemberProcess } from "../../../support/harness/member_process.ts";
 import { assertNoRemovals, assertPowerless, assertWokenAsFollower } from "./record.ts";
 import type { Outcome, Scene } from "./scene.ts";
-import type { Stage } from "./stage.ts";
+import type { NamespacedMembers } from "./namespaced_members.ts";
 
 /** A fault that targets the leader. */
 export interface Blow extends Pick<Scene, "name" | "isVariant"> {
   /** Returns the members affected along with the leader. Defaults to none. */
-  company?(stage: Stage, leader: MemberProcess): MemberProcess[];
+  company?(stage: NamespacedMembers, leader: MemberProcess): MemberProcess[];
   /** Injects the fault. Resolves to the machine time at or just before the injection. */
-  strike(stage: Stage, leader: MemberProcess, company: readonly MemberProcess[]): Promise<number>;
+  strike(stage: NamespacedMembers, leader: MemberProcess, company: readonly MemberProcess[]): Promise<number>;
   /** Whether the leader keeps running but loses two-way contact with a majority. */
   readonly cutsOff: boolean;
   /**
@@ -32,7 +32,7 @@ export function displacing(blow: Blow): Scene {
   return { name: blow.name, isVariant: blow.isVariant, play: (stage) => displace(stage, blow) };
 }
 
-async function displace(stage: Stage, blow: Blow): Promise<Outcome> {
+async function displace(stage: NamespacedMembers, blow: Blow): Promise<Outcome> {
   const leader = await stage.begin();
   const company = blow.company?.(stage, leader) ?? [];
   const others = stage.others(leader, ...company);

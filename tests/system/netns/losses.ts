@@ -6,11 +6,11 @@
 
 import { assertLessOrEqual } from "@std/assert";
 import { countHappenings } from "../../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { ClusterRecord } from "../../../support/harness/process_cluster.ts";
 import { displacing } from "./displace.ts";
 import { deaf, lossy } from "../../../support/harness/netns/faults.ts";
 import type { Outcome, Scene } from "./scene.ts";
-import { SCENE_TIME, type Stage, TIMING } from "./stage.ts";
+import { type NamespacedMembers, SCENE_TIME, TIMING } from "./namespaced_members.ts";
 
 const PERCENT = 30;
 /** Duration of the packet loss, in timeouts. */
@@ -22,7 +22,7 @@ function timeWithLeader(record: ClusterRecord): number {
   return record.beliefs.reduce((total, { from, to }) => total + to - from, 0);
 }
 
-async function loseAtRandom(stage: Stage): Promise<Outcome> {
+async function loseAtRandom(stage: NamespacedMembers): Promise<Outcome> {
   const leader = await stage.begin();
   await stage.network.impose(...lossy(PERCENT));
   await stage.hold(LENGTH);

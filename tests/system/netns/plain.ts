@@ -6,12 +6,12 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { ClusterRecord } from "../../../support/harness/process_cluster.ts";
 import { parted } from "../../../support/harness/netns/faults.ts";
 import type { Outcome, Scene } from "./scene.ts";
-import type { Stage } from "./stage.ts";
+import type { NamespacedMembers } from "./namespaced_members.ts";
 
-async function splitInTwo(stage: Stage): Promise<Outcome> {
+async function splitInTwo(stage: NamespacedMembers): Promise<Outcome> {
   const leader = await stage.begin();
   const others = stage.others(leader);
   const near = [leader, ...others.slice(-1)];

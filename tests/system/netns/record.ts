@@ -6,9 +6,9 @@
 
 import { assert, assertEquals, assertLessOrEqual } from "@std/assert";
 import type { MemberBelief } from "../../../support/harness/belief.ts";
-import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { ClusterRecord } from "../../../support/harness/process_cluster.ts";
 import type { MemberProcess } from "../../../support/harness/member_process.ts";
-import { TIMING } from "./stage.ts";
+import { TIMING } from "./namespaced_members.ts";
 
 /** A period within a fault. `from` is no earlier than the fault's start, and `to` is no later than its end. */
 export interface Span {

@@ -6,10 +6,10 @@
 
 import { assertEquals, assertGreater } from "@std/assert";
 import { countHappenings } from "../../../support/harness/stand.ts";
-import type { ClusterRecord } from "../../../support/harness/cluster.ts";
+import type { ClusterRecord } from "../../../support/harness/process_cluster.ts";
 import { table } from "../../../support/harness/table.ts";
 import { leadershipsOf } from "./record.ts";
-import { type Stage, TIMING } from "./stage.ts";
+import { type NamespacedMembers, TIMING } from "./namespaced_members.ts";
 
 /** The outcome of a scene. */
 export interface Outcome {
@@ -35,7 +35,7 @@ export interface Scene {
   readonly plain?: boolean;
   /** Whether another scene has the same kind of fault, so that this one runs only at night. */
   readonly isVariant?: boolean;
-  play(stage: Stage): Promise<Outcome>;
+  play(stage: NamespacedMembers): Promise<Outcome>;
 }
 
 /** The measurements of a scene. */
@@ -120,7 +120,7 @@ export function summary(reports: readonly Report[]): string {
 }
 
 /** Plays a scene and checks its outcome. */
-export async function perform(scene: Scene, stage: Stage): Promise<Report> {
+export async function perform(scene: Scene, stage: NamespacedMembers): Promise<Report> {
   const outcome = await scene.play(stage);
   const record = await stage.cluster.record();
   assertCalm(record);

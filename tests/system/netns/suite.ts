@@ -22,16 +22,16 @@ import { RelayProcess } from "./relay_process.ts";
 import { Runtimes } from "./runtimes.ts";
 import { perform, type Report, type Scene, summary } from "./scene.ts";
 import { SIGNALS } from "./signals.ts";
-import { makeNetwork, RELAY, RELAY_ADDRESSES, SOURCES, Stage } from "./stage.ts";
+import { makeNetwork, NamespacedMembers, RELAY, RELAY_ADDRESSES, SOURCES } from "./namespaced_members.ts";
 import { QUICK } from "../../../support/harness/members.ts";
 
 const TITLE = "network namespaces";
 
 /** Plays those of the scenes that are due, and clears the stage. */
-type Play = (stage: Stage, scenes: readonly Scene[]) => Promise<void>;
+type Play = (stage: NamespacedMembers, scenes: readonly Scene[]) => Promise<void>;
 
 async function playDirect(network: Network, runtimes: Runtimes, play: Play): Promise<void> {
-  const stage = await Stage.set(network, runtimes);
+  const stage = await NamespacedMembers.set(network, runtimes);
   await play(stage, [...CUTS, ...SIGNALS, ...LOSSES]);
 }
 
@@ -39,7 +39,7 @@ async function playRelayed(network: Network, runtimes: Runtimes, play: Play): Pr
   const manners = { bound: SOURCES, at: RELAY_ADDRESSES, jitter: JITTER, twice: TWICE };
   const relay = await RelayProcess.start(network, RELAY, manners);
   try {
-    const stage = await Stage.set(network, runtimes, { relay: () => Promise.resolve(RELAY_ADDRESSES) });
+    const stage = await NamespacedMembers.set(network, runtimes, { relay: () => Promise.resolve(RELAY_ADDRESSES) });
     await play(stage, badManners(relay));
   } finally {
     await relay.end();
@@ -48,7 +48,7 @@ async function playRelayed(network: Network, runtimes: Runtimes, play: Play): Pr
 
 async function playPlain(network: Network, runtimes: Runtimes, play: Play): Promise<void> {
   // Both leaders must last, also through a machine's pause.
-  const stage = await Stage.set(network, runtimes, { quorum: "none", timeout: QUICK.timeout });
+  const stage = await NamespacedMembers.set(network, runtimes, { quorum: "none", timeout: QUICK.timeout });
   await play(stage, [PLAIN]);
 }
 

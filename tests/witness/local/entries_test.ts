@@ -27,7 +27,7 @@ interface Joined {
   end(): void;
 }
 
-class Cluster {
+class LocalEntries {
   readonly folder: Folder;
   readonly #directory: string;
   readonly #ends: (() => void)[] = [];
@@ -95,11 +95,11 @@ class Cluster {
   }
 }
 
-function clusterTest(name: string, body: (cluster: Cluster) => Promise<void>, lack = LACKS.unixSockets): void {
+function clusterTest(name: string, body: (cluster: LocalEntries) => Promise<void>, lack = LACKS.unixSockets): void {
   Deno.test(
     skipIf(lack, name),
     inDirectory(async (directory) => {
-      const cluster = new Cluster(directory);
+      const cluster = new LocalEntries(directory);
       await body(cluster).finally(() => cluster.close());
     }),
   );
@@ -157,7 +157,7 @@ clusterTest("an entry of an unknown format keeps a member from being alone", asy
 Deno.test(
   skipIf(LACKS.unixSockets, "a long directory gives proofs with all of Deno's permissions too"),
   inDirectory(async (directory) => {
-    const cluster = new Cluster(`${directory}/${"long".repeat(50)}`);
+    const cluster = new LocalEntries(`${directory}/${"long".repeat(50)}`);
     const [gone, alive] = [await cluster.killed(), await cluster.plant()];
     const { ends } = await cluster.join().finally(() => cluster.close());
     assertEquals(ends[0], { ...NOT_ALONE, gone: [gone] }, `${alive.place} should not be among them`);

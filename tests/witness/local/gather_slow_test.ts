@@ -1,11 +1,11 @@
 /** The option `gather` of `spread` among real processes. */
 
 import { assertEquals } from "@std/assert";
-import { install, NODE, Stage } from "./stage.ts";
+import { install, LocalProcesses, NODE } from "./local_processes.ts";
 
 Deno.test("processes that start after the first one leads each start only their share", async () => {
   // The times leave a busy machine room to start the processes.
-  await using stage = new Stage(await install(), { timeout: 5000 });
+  await using stage = new LocalProcesses(await install(), { timeout: 5000 });
   const start = (name) => stage.start(NODE.command, "shards.mjs", { name, gather: 25_000 });
   start("a");
   await stage.event("leads");

@@ -9,7 +9,7 @@ import { capture } from "../../../support/base/process.ts";
 import { QUICK } from "../../../support/harness/members.ts";
 import { sleep } from "../../../support/harness/waiting.ts";
 import { local } from "../../../src/witness/local.ts";
-import { type Logged, type Runner, Stage } from "./stage.ts";
+import { LocalProcesses, type Logged, type Runner } from "./local_processes.ts";
 
 /** No test lasts for an outage, so only a proof can replace most voters. */
 export const BRISK = { ...QUICK, outage: 600_000 };
@@ -21,14 +21,14 @@ const PM2 = "node_modules/pm2/bin/pm2";
 
 type Scene = (installed: string, runner: Runner) => Promise<unknown>;
 
-async function started(stage: Stage, { command }: Runner, count: number): Promise<Logged[]> {
+async function started(stage: LocalProcesses, { command }: Runner, count: number): Promise<Logged[]> {
   for (let index = 0; index < count; index++) stage.start(command, "member.mjs");
   return await stage.settled(count);
 }
 
 /** Kills the leader of `count` voters. Returns the ms from a moment at which it led until its successor did. */
 export async function killLeader(installed: string, runner: Runner, count: number, options = BRISK): Promise<number> {
-  await using stage = new Stage(installed, options);
+  await using stage = new LocalProcesses(installed, options);
   await started(stage, runner, count);
   // Votes of the former voters count until their set is dropped.
   const { witness } = local("test", { directory: stage.directory });
@@ -56,7 +56,7 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
   "a survivor of three follows a killed leader": (installed, runner) => killLeader(installed, runner, 3),
 
   async "after all three voters are killed, a new process leads at once"(installed, runner) {
-    await using stage = new Stage(installed, BRISK);
+    await using stage = new LocalProcesses(installed, BRISK);
     const members = await started(stage, runner, 3);
     const { token } = await stage.leader();
     for (const { pid } of members) Deno.kill(pid, "SIGKILL");
@@ -68,7 +68,7 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
   },
 
   async "a stopped leader keeps its lease until it expires, and does not lead when it resumes"(installed, runner) {
-    await using stage = new Stage(installed, BRISK);
+    await using stage = new LocalProcesses(installed, BRISK);
     await started(stage, runner, 3);
     const first = await stage.leader();
     Deno.kill(first.pid, "SIGSTOP");
@@ -82,7 +82,7 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
   },
 
   async "a process that --watch restarts leads at once"(installed, { command }) {
-    await using stage = new Stage(installed, ENDLESS);
+    await using stage = new LocalProcesses(installed, ENDLESS);
     const file = `${stage.home}/watched.mjs`;
     const save = (count: number): void => Deno.writeTextFileSync(file, `import "${installed}/member.mjs"; // ${count}`);
     save(0);
@@ -98,7 +98,7 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
   },
 
   async "workers of node:cluster elect a leader after each crash"(installed, { name, command }) {
-    await using stage = new Stage(installed, BRISK);
+    await using stage = new LocalProcesses(installed, BRISK);
     // Forking takes more of Deno's permissions.
     stage.start(name === "Deno" ? [Deno.execPath(), "run", "--quiet", "--no-config", "-A"] : command, "primary.mjs");
     const crashed: Logged[] = [];
@@ -130,7 +130,7 @@ export function testMembers(installed: string, runner: Runner, isWanted = (_name
 export async function pm2Scene(installed: string, runtime: string): Promise<void> {
   // Linux shares the processors by session, and all instances are in the daemon's. Beside other tests, eight get too
   // little for brisk heartbeats.
-  await using stage = new Stage(installed, { ...BRISK, interval: 500 });
+  await using stage = new LocalProcesses(installed, { ...BRISK, interval: 500 });
   const offline = { PM2_DISCRETE_MODE: "true", PM2_DISABLE_VERSION_CHECK: "true" };
   const env = { ...stage.environment(), ...offline, PM2_HOME: `${stage.home}/pm2` };
   await Deno.mkdir(env.PM2_HOME);

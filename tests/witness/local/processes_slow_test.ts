@@ -5,7 +5,7 @@ import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { local } from "../../../src/witness/local.ts";
 import { BRISK, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
-import { DENO, install, NODE, Stage } from "./stage.ts";
+import { DENO, install, LocalProcesses, NODE } from "./local_processes.ts";
 
 const installed = await install();
 
@@ -13,7 +13,7 @@ testMembers(installed, NODE);
 await testProofs(installed, NODE);
 
 Deno.test("Deno: one thread of deno serve --parallel leads, also after the process is killed", async () => {
-  await using stage = new Stage(installed, BRISK);
+  await using stage = new LocalProcesses(installed, BRISK);
   const serve = [...DENO.command.with(1, "serve"), "--parallel", "--host=127.0.0.1", "--port=0"];
   const first = stage.start(["env", "DENO_JOBS=3", ...serve], "serve.mjs");
   const former = await stage.settled(3);
@@ -26,7 +26,7 @@ Deno.test("Deno: one thread of deno serve --parallel leads, also after the proce
 });
 
 Deno.test("Deno: a missing permission is named, or costs only the proofs", async () => {
-  await using stage = new Stage(installed, BRISK);
+  await using stage = new LocalProcesses(installed, BRISK);
   const withSys = (flag: string): string[] => DENO.command.map((each) => each.startsWith("-S=") ? flag : each);
   stage.start(withSys("-S=hostname"), "member.mjs");
   assertStringIncludes((await stage.event("failed")).message, "PermissionError: local() needs");
@@ -36,7 +36,7 @@ Deno.test("Deno: a missing permission is named, or costs only the proofs", async
 });
 
 Deno.test("the default directory is in the home, and only it gets a warning in a container", async () => {
-  await using stage = new Stage(installed, BRISK);
+  await using stage = new LocalProcesses(installed, BRISK);
   const contained = ["env", `HOME=${stage.home}`, `XDG_STATE_HOME=${stage.home}/xdg`, "container=lxc", "node"];
   stage.start(contained, "member.mjs", { name: "default", directory: undefined });
   stage.start(contained, "member.mjs", { name: "given", directory: "~/.local/state/democracy" });
@@ -47,20 +47,20 @@ Deno.test("the default directory is in the home, and only it gets a warning in a
 });
 
 Deno.test("a member is not alone if another registers while it probes", async () => {
-  await using stage = new Stage(installed);
+  await using stage = new LocalProcesses(installed);
   stage.start(NODE.command, "overtaken.mjs", { name: "a".repeat(16) });
   assertEquals((await stage.event("ends")).ends, { ended: [], gone: [], isAlone: false });
 });
 
 Deno.test("a call that is paused at any step blocks nobody, and is not fooled by pruned versions", async () => {
-  await using stage = new Stage(installed);
+  await using stage = new LocalProcesses(installed);
   const { success } = await stage.start(NODE.command, "pauses.mjs").ended;
   const { message } = await stage.event("ready");
   assertEquals([success, message], [true, "link open readFile readdir stat unlink writeFile"]);
 });
 
 Deno.test("processes that are stopped and killed while they count store no number twice", async () => {
-  await using stage = new Stage(installed);
+  await using stage = new LocalProcesses(installed);
   const counters = [NODE, DENO, NODE].map(({ command }) => stage.start(command, "counter.mjs"));
   const pids = (): number[] => [...new Set(stage.all("stored").map(({ pid }) => pid))];
   const progress = (): Promise<boolean> => {

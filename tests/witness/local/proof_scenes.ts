@@ -9,24 +9,29 @@ import { capture } from "../../../support/base/process.ts";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { socketName } from "../../../src/witness/proofs/entries.ts";
 import { probe } from "../../../src/witness/proofs/sockets.ts";
-import { type Logged, type Runner, Stage } from "./stage.ts";
+import { LocalProcesses, type Logged, type Runner } from "./local_processes.ts";
 
 const [FIRST, SECOND, THIRD] = ["a", "b", "c"].map((digit) => digit.repeat(16)) as [string, string, string];
 const NOTHING = { ended: [], gone: [], isAlone: false };
 
 type Scene = (installed: string, runner: Runner) => Promise<void>;
 
-function attached(stage: Stage, command: readonly string[], name: string, settings: object = {}): Promise<Logged> {
+function attached(
+  stage: LocalProcesses,
+  command: readonly string[],
+  name: string,
+  settings: object = {},
+): Promise<Logged> {
   stage.start(command, "attached.mjs", { name, ...settings });
   return stage.event("ready", (event) => event.name === name);
 }
 
-function endsAt(stage: Stage, place: string): unknown[] {
+function endsAt(stage: LocalProcesses, place: string): unknown[] {
   return stage.all("ends").filter(({ name }) => name === place).map(({ ends }) => ends);
 }
 
 /** Asserts that the second has had no proof about the first, until `kill` gives one. */
-async function assertProvedOnlyBy(stage: Stage, kill: () => void, kind = "gone"): Promise<void> {
+async function assertProvedOnlyBy(stage: LocalProcesses, kill: () => void, kind = "gone"): Promise<void> {
   assertEquals(endsAt(stage, SECOND), [NOTHING]);
   kill();
   await stage.until("the end is proved", () => endsAt(stage, SECOND).length > 1);
@@ -36,7 +41,7 @@ async function assertProvedOnlyBy(stage: Stage, kill: () => void, kind = "gone")
 /** The scenes by name. */
 const PROOF_SCENES: Readonly<Record<string, Scene>> = {
   async "a stopped process with a full backlog has not ended"(installed, { command }) {
-    await using stage = new Stage(installed);
+    await using stage = new LocalProcesses(installed);
     const { pid } = await attached(stage, command, FIRST);
     Deno.kill(pid, "SIGSTOP");
     const { path } = new Folder(stage.directory, "test");
@@ -48,7 +53,7 @@ const PROOF_SCENES: Readonly<Record<string, Scene>> = {
   },
 
   async "a process without free descriptors has not ended"(installed, { command }) {
-    await using stage = new Stage(installed);
+    await using stage = new LocalProcesses(installed);
     const { pid } = await attached(stage, ["sh", "-c", 'ulimit -n 256 && exec "$@"', "sh", ...command], FIRST);
     await attached(stage, command, THIRD);
     Deno.kill(pid, "SIGUSR2");
@@ -61,7 +66,7 @@ const PROOF_SCENES: Readonly<Record<string, Scene>> = {
 
   async "a member in a worker thread is outlived"(installed, { name, command }) {
     for (const thread of name === "Node" ? ["node"] : ["node", "web"]) {
-      await using stage = new Stage(installed);
+      await using stage = new LocalProcesses(installed);
       const { pid } = await attached(stage, command, FIRST, { thread });
       await attached(stage, command, SECOND);
       await assertProvedOnlyBy(stage, () => Deno.kill(pid, "SIGKILL"), "ended");
@@ -69,7 +74,7 @@ const PROOF_SCENES: Readonly<Record<string, Scene>> = {
   },
 
   async "a directory that is too long for a socket's address gives proofs too"(installed, { command }) {
-    await using stage = new Stage(installed);
+    await using stage = new LocalProcesses(installed);
     const directory = `${stage.directory}/${"long".repeat(50)}`;
     const { pid } = await attached(stage, command, FIRST, { directory });
     await attached(stage, command, SECOND, { directory });
@@ -88,7 +93,7 @@ export async function testProofs(installed: string, runner: Runner): Promise<voi
   const skipped = ok ? "" : " (skipped: this user cannot create namespaces)";
   const name = `${runner.name}: a process in other pid and network namespaces ends only when it is killed${skipped}`;
   Deno.test(name, { ignore: !ok }, async () => {
-    await using stage = new Stage(installed);
+    await using stage = new LocalProcesses(installed);
     const apart = ["unshare", ...UNSHARE, ...runner.command];
     const first = stage.start(apart, "attached.mjs", { name: FIRST });
     const { pid } = await stage.event("ready");

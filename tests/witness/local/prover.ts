@@ -6,15 +6,15 @@
 
 import { randomBytes } from "node:crypto";
 import type { Followed } from "../../../support/base/process.ts";
-import type { Stage } from "./stage.ts";
+import type { LocalProcesses } from "./local_processes.ts";
 
 /** Members of `programs/attached.mjs`, under `programs/disguise.mjs`. */
 export class Prover {
-  readonly #stage: Stage;
+  readonly #stage: LocalProcesses;
   readonly #node: readonly string[];
   readonly #settings: object;
 
-  constructor(stage: Stage, node: readonly string[], settings: object) {
+  constructor(stage: LocalProcesses, node: readonly string[], settings: object) {
     this.#stage = stage;
     this.#node = [...node, "--import=./disguise.mjs"];
     this.#settings = settings;

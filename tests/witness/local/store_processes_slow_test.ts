@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { capture } from "../../../support/base/process.ts";
 import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { BRISK } from "./member_scenes.ts";
-import { DENO, install, NODE, Stage } from "./stage.ts";
+import { DENO, install, LocalProcesses, NODE } from "./local_processes.ts";
 
 const installed = await install("pg@^8");
 const NAME = "a".repeat(16);
@@ -18,7 +18,7 @@ function testUnless(why: string | undefined, name: string, fn: () => Promise<voi
 
 testUnless(await missingServer("postgres"), "Postgres: nobody waits for an outage after a crash", async () => {
   await using server = await startPostgres({ settings: { fsync: "off" } });
-  await using stage = new Stage(installed, BRISK);
+  await using stage = new LocalProcesses(installed, BRISK);
   const { url } = server;
   let token = 0;
   for (const signal of ["SIGKILL", "SIGUSR2", "SIGHUP"] as const) {
@@ -46,7 +46,7 @@ testUnless(
   mayMount ? undefined : "this user cannot mount",
   "only the very socket counts, through any mount",
   async () => {
-    await using stage = new Stage(installed);
+    await using stage = new LocalProcesses(installed);
     stage.start(["unshare", "--mount", ...NODE.command], "mounts.mjs");
     assertEquals(JSON.parse((await stage.event("status")).message), {
       secondOverlay: false,
@@ -62,7 +62,7 @@ testUnless(
 );
 
 testUnless(undefined, "without the option, a permission or a home, a store leaves nothing and is silent", async () => {
-  await using stage = new Stage(installed);
+  await using stage = new LocalProcesses(installed);
   const starts: [readonly string[], object][] = [
     [NODE.command, { proofs: false }],
     [DENO.command, {}],
@@ -83,14 +83,14 @@ testUnless(undefined, "without the option, a permission or a home, a store leave
 });
 
 testUnless(undefined, "a directory that hangs does not hold up a store's member", async () => {
-  await using stage = new Stage(installed);
+  await using stage = new LocalProcesses(installed);
   stage.start(NODE.command, "hung.mjs", STORE);
   await stage.event("ready");
   assertEquals(stage.all("ends"), []);
 });
 
 testUnless(undefined, "in a container, a store's end counts as provable once it has restarted in place", async () => {
-  await using stage = new Stage(installed);
+  await using stage = new LocalProcesses(installed);
   const contained = ["env", `HOME=${stage.home}`, "container=lxc", ...NODE.command];
   for (const name of ["0", "1"].map((digit) => digit.repeat(16))) {
     const started = stage.start(contained, "attached.mjs", { ...STORE, name, directory: undefined });
@@ -111,7 +111,7 @@ testUnless(
   mayContain ? undefined : "this user cannot create namespaces",
   "a shell as pid 1 gets a warning",
   async () => {
-    await using stage = new Stage(installed, BRISK);
+    await using stage = new LocalProcesses(installed, BRISK);
     const scripts = { waits: 'node "$0"; true', execs: 'exec node "$0"', traps: 'trap : TERM; node "$0"; true' };
     const start = (name: string, script: string, settings: object = {}): unknown =>
       stage.start([...CONTAINER, "sh", "-c", script], "member.mjs", { name, ...settings });

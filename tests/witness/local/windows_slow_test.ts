@@ -8,7 +8,7 @@ import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { BRISK } from "./member_scenes.ts";
 import { end, Prover } from "./prover.ts";
-import { install, NODE, Stage } from "./stage.ts";
+import { install, LocalProcesses, NODE } from "./local_processes.ts";
 import { mustRun } from "../../../support/base/process.ts";
 import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { skipIf } from "../../tools.ts";
@@ -19,7 +19,7 @@ const TO_STDOUT = { log: 1 };
 /** As in a container, so that only the lock protects a member. */
 const BLIND = { pids: "hidden" };
 
-async function firstProgram(stage: Stage, wine: Wine) {
+async function firstProgram(stage: LocalProcesses, wine: Wine) {
   const program = await docBlock(
     "ts",
     'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
@@ -35,7 +35,7 @@ async function firstProgram(stage: Stage, wine: Wine) {
   }
 }
 
-async function killAmongThree(stage: Stage, wine: Wine) {
+async function killAmongThree(stage: LocalProcesses, wine: Wine) {
   const started = [0, 1, 2].map((name) => stage.start(wine.node(stage.log), "member.mjs", { ...TO_STDOUT, name }));
   await stage.settled(3);
   let leader = await stage.leader();
@@ -46,7 +46,7 @@ async function killAmongThree(stage: Stage, wine: Wine) {
   stage.assertSafe();
 }
 
-async function scheduleOnPostgres(stage: Stage, wine: Wine) {
+async function scheduleOnPostgres(stage: LocalProcesses, wine: Wine) {
   await using server = await startPostgres({ settings: { fsync: "off" } });
   for (const name of ["first", "second"]) {
     const started = stage.start(wine.node(stage.log), "schedule.mjs", { ...TO_STDOUT, name, url: server.url });
@@ -58,7 +58,7 @@ async function scheduleOnPostgres(stage: Stage, wine: Wine) {
   assertEquals(seconds, seconds.map((_, index) => seconds[0]! + index));
 }
 
-async function runningMember(stage: Stage, wine: Wine) {
+async function runningMember(stage: LocalProcesses, wine: Wine) {
   for (const isStore of [false, true]) {
     const prover = new Prover(stage, wine.node(stage.log), { ...TO_STDOUT, ...BLIND, isStore });
     const member = await prover.join();
@@ -70,7 +70,7 @@ async function runningMember(stage: Stage, wine: Wine) {
   }
 }
 
-async function killedMember(stage: Stage, wine: Wine) {
+async function killedMember(stage: LocalProcesses, wine: Wine) {
   for (const isStore of [false, true]) {
     const prover = new Prover(stage, wine.node(stage.log), { ...TO_STDOUT, isStore });
     const member = await prover.join();
@@ -85,7 +85,7 @@ async function killedMember(stage: Stage, wine: Wine) {
   assertMatch(stage.all("warning").map(({ message }) => message).join(), /does not lock files.*a local disk/u);
 }
 
-async function otherEntries(stage: Stage, wine: Wine) {
+async function otherEntries(stage: LocalProcesses, wine: Wine) {
   const prover = new Prover(stage, wine.node(stage.log), { ...TO_STDOUT, ...BLIND });
   const windows = await prover.join();
   const { path } = new Folder(stage.directory, "test");
@@ -98,7 +98,7 @@ async function otherEntries(stage: Stage, wine: Wine) {
   assertEquals([ends.gone, (await prover.join()).gone], [[], []]);
 }
 
-async function racingWriters(stage: Stage, wine: Wine) {
+async function racingWriters(stage: LocalProcesses, wine: Wine) {
   for (let count = 0; count < 3; count++) stage.start(wine.node(stage.log), "counter.mjs", TO_STDOUT);
   await stage.until("many numbers are stored", () => stage.all("stored").length >= 100);
   const numbers = stage.all("stored").map(({ token }) => token);
@@ -122,7 +122,7 @@ Deno.test(skipIf(await missingWine() ?? await missingServer("postgres"), "Window
   await using wine = await startWine();
   for (const [name, scene] of Object.entries(SCENES)) {
     await t.step(name, async () => {
-      await using stage = new Stage(installed, BRISK);
+      await using stage = new LocalProcesses(installed, BRISK);
       await scene(stage, wine);
     });
   }

@@ -6,7 +6,7 @@
 
 import type { Check } from "../../../../support/simulate/checkers/failure.ts";
 import type { SCENES } from "../witness/scenes.ts";
-import { OUTAGE } from "../witness/stage.ts";
+import { OUTAGE } from "../witness/scripted_witness.ts";
 import type { Change, Mutant } from "./mutant.ts";
 
 /** A weakened rule, and how it shows. */

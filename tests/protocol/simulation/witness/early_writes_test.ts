@@ -1,7 +1,7 @@
 /** The kernel refuses a write that policy asks for before its wait is over. */
 
 import { assertThrows } from "@std/assert";
-import { OUTAGE, Stage } from "./stage.ts";
+import { OUTAGE, ScriptedWitness } from "./scripted_witness.ts";
 
 const WAITS = {
   "a set is dropped once it has lapsed": (stage) => stage.announce(stage.b),
@@ -15,7 +15,7 @@ const WAITS = {
 for (const [rule, beginWait] of Object.entries(WAITS)) {
   Deno.test(`new voters wait for the outage: ${rule}`, () => {
     const replaceAfter = (ms: number): void => {
-      const stage = new Stage({});
+      const stage = new ScriptedWitness({});
       stage.found([stage.a]);
       stage.exile(stage.a);
       beginWait(stage);

@@ -1,13 +1,13 @@
 /** What the host's proofs of an end allow, and what they do not. */
 
 import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
-import { Stage, TIMEOUT } from "./stage.ts";
+import { ScriptedWitness, TIMEOUT } from "./scripted_witness.ts";
 
 const AT_ONCE = TIMEOUT / 20;
 
 /** Members with the real policy, of which `a` leads. No proof arrives unless the test sends it. */
 function running(size) {
-  const stage = new Stage({ witness: { hasPlaces: false, proofDelay: 1e9 } });
+  const stage = new ScriptedWitness({ witness: { hasPlaces: false, proofDelay: 1e9 } });
   for (const member of stage.world.machines.slice(size)) stage.world.crash(member);
   for (const member of stage.world.machines) stage.free.add(member);
   stage.run(5 * TIMEOUT);
@@ -69,7 +69,7 @@ Deno.test("a killed peer whose end is proved is removed, but has not said that i
 });
 
 Deno.test("a member that starts alone founds at once", () => {
-  const stage = new Stage({ witness: { hasPlaces: false, proofDelay: 0, size: 1 } });
+  const stage = new ScriptedWitness({ witness: { hasPlaces: false, proofDelay: 0, size: 1 } });
   stage.world.crash(stage.a);
   stage.free.add(stage.a);
   stage.world.start(stage.a);

@@ -3,11 +3,11 @@
 import { assert, assertEquals, assertGreaterOrEqual } from "@std/assert";
 import { Latch } from "../../../../src/ipc/latch.ts";
 import { recordExit } from "../../../../src/relay/worker/exit.ts";
-import { Stage, TIMEOUT } from "./stage.ts";
+import { ScriptedWitness, TIMEOUT } from "./scripted_witness.ts";
 
 /** `a` leads, and the first `count` members vote. */
 function cluster(count = 3) {
-  const stage = new Stage({});
+  const stage = new ScriptedWitness({});
   stage.found(stage.world.machines.slice(0, count));
   return stage;
 }

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
-import { Stage, TIMEOUT } from "./stage.ts";
+import { ScriptedWitness, TIMEOUT } from "./scripted_witness.ts";
 
 Deno.test("a member writes a notice for an outgoing set when the current one has lapsed", () => {
-  const stage = new Stage({});
+  const stage = new ScriptedWitness({});
   const { a, b, c, world } = stage;
   stage.found([a]);
   stage.exile(a);
@@ -16,7 +16,10 @@ Deno.test("a member writes a notice for an outgoing set when the current one has
 
 Deno.test("a member leads among voters whose timeout is half of its own", () => {
   const timeouts = [TIMEOUT];
-  const stage = new Stage({ witness: { timeouts }, machines: [{}, { eligible: false }, { eligible: false }] });
+  const stage = new ScriptedWitness({
+    witness: { timeouts },
+    machines: [{}, { eligible: false }, { eligible: false }],
+  });
   const { a, b, world } = stage;
   world.crash(b);
   timeouts[0] = TIMEOUT / 2;
@@ -31,7 +34,7 @@ Deno.test("a member leads among voters whose timeout is half of its own", () => 
 Deno.test("members with different timeouts stop writing although none of them leads", () => {
   const timeouts = [TIMEOUT];
   const machines = [{ eligible: false }, { eligible: false }, { eligible: false }];
-  const stage = new Stage({ witness: { timeouts }, machines });
+  const stage = new ScriptedWitness({ witness: { timeouts }, machines });
   const { b, world, register } = stage;
   world.crash(b);
   timeouts[0] = TIMEOUT / 2;
@@ -44,7 +47,7 @@ Deno.test("members with different timeouts stop writing although none of them le
 });
 
 Deno.test("a leader with a timeout of three intervals keeps its voters when a heartbeat is late", () => {
-  const stage = new Stage({ witness: { timeouts: [300] } });
+  const stage = new ScriptedWitness({ witness: { timeouts: [300] } });
   const { a, b, c, world, register } = stage;
   world.crash(c);
   stage.found([a, b], { timeout: 300 });
@@ -59,7 +62,7 @@ Deno.test("a leader with a timeout of three intervals keeps its voters when a he
 });
 
 Deno.test("writes that hung during an outage delay no write after it", () => {
-  const stage = new Stage({ witness: { outages: [{ outage: 60 * TIMEOUT, shortOutage: 60 * TIMEOUT }] } });
+  const stage = new ScriptedWitness({ witness: { outages: [{ outage: 60 * TIMEOUT, shortOutage: 60 * TIMEOUT }] } });
   const { a, b, c, world, register } = stage;
   stage.found([a, b, c], { outage: 60 * TIMEOUT });
   stage.free.add(a);

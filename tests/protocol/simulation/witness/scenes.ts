@@ -8,28 +8,28 @@
 import { Failure } from "../../../../support/simulate/checkers/failure.ts";
 import { EPOCH } from "../../../../support/simulate/world/machine.ts";
 import type { Effect } from "../../../../src/core/effect.ts";
-import { type Member, OUTAGE, type Setting, Stage, TIMEOUT } from "./stage.ts";
+import { type Member, OUTAGE, ScriptedWitness, type Setting, TIMEOUT } from "./scripted_witness.ts";
 
 /** A scene and its setting. */
 export interface Scene extends Setting {
-  readonly play: (stage: Stage) => void;
+  readonly play: (stage: ScriptedWitness) => void;
 }
 
 /** `a` is the only voter, and `b` and `c` reach only the witness. */
-function apart(stage: Stage): void {
+function apart(stage: ScriptedWitness): void {
   stage.found([stage.a]);
   stage.world.separate([stage.a]);
 }
 
 /** `a` is the only voter. `b` has written a notice, of which `c` knows nothing. */
-function announceUnseen(stage: Stage): void {
+function announceUnseen(stage: ScriptedWitness): void {
   stage.found([stage.a]);
   stage.exile(stage.c);
   stage.announce(stage.b);
 }
 
 /** `b` writes how long the notice has stood, and `c` finishes the wait. */
-function handOnWait(stage: Stage): void {
+function handOnWait(stage: ScriptedWitness): void {
   stage.write(stage.b, () => "stood");
   stage.register.offline.delete(stage.c.index);
   stage.run(200);
@@ -39,14 +39,14 @@ function handOnWait(stage: Stage): void {
 }
 
 /** `b` recovers the cluster by a notice. */
-function recover(stage: Stage): void {
+function recover(stage: ScriptedWitness): void {
   stage.announce(stage.b);
   stage.usurp(stage.b);
   stage.takesOver(stage.b);
 }
 
 /** `a` moves from one outage to another, and is then replaced by a notice. */
-function recoverAfterMove(stage: Stage, from: number, to: number): void {
+function recoverAfterMove(stage: ScriptedWitness, from: number, to: number): void {
   const { a } = stage;
   stage.found([a], { outage: from });
   stage.append(a, [a], { outage: to });
@@ -60,7 +60,7 @@ function recoverAfterMove(stage: Stage, from: number, to: number): void {
 }
 
 /** `b` and `c` move on to a new set at the moment when `a` is cut off. */
-function moveOn(stage: Stage, timeout: number): void {
+function moveOn(stage: ScriptedWitness, timeout: number): void {
   const { a, b, c } = stage;
   stage.found([a, b, c], { timeout });
   stage.exile(a);
@@ -70,7 +70,7 @@ function moveOn(stage: Stage, timeout: number): void {
 }
 
 /** `a` leads on the vote of `b` alone, and `c` learns that `b` is gone. */
-function outliveVoter(stage: Stage): void {
+function outliveVoter(stage: ScriptedWitness): void {
   const { a, b, c, world } = stage;
   world.separate([c]);
   stage.run(2 * TIMEOUT);
@@ -85,7 +85,7 @@ function outliveVoter(stage: Stage): void {
   stage.takesOver(c);
 }
 
-function slowDown({ world }: Stage, from: Member, to: Member, ms: number): void {
+function slowDown({ world }: ScriptedWitness, from: Member, to: Member, ms: number): void {
   world.network.setLink(from.index, to.index, { ...world.plan.weather, delay: { kind: "uniform", low: ms, high: ms } });
 }
 
@@ -387,7 +387,7 @@ export const SCENES = {
 /** Plays a scene, and returns the promise that it breaks, if any. */
 export function playScene({ play, ...setting }: Scene): Failure | undefined {
   try {
-    play(new Stage(setting));
+    play(new ScriptedWitness(setting));
     return undefined;
   } catch (error) {
     if (error instanceof Failure) return error;

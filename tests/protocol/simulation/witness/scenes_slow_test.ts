@@ -1,17 +1,17 @@
 import { assertEquals } from "@std/assert";
 import { playScene, SCENES } from "./scenes.ts";
-import { type Member, type Stage, TIMEOUT } from "./stage.ts";
+import { type Member, type ScriptedWitness, TIMEOUT } from "./scripted_witness.ts";
 
 for (const [name, scene] of Object.entries(SCENES)) {
   Deno.test(`every promise holds with ${name}`, () => assertEquals(playScene(scene)?.message, undefined));
 }
 
-function foundAlone(stage: Stage, member: Member): void {
+function foundAlone(stage: ScriptedWitness, member: Member): void {
   stage.write(member, () => ({ found: stage.setOf([member]) }));
 }
 
 /** `b` has taken over from `a`, which has seen nothing of it. */
-function replaceUnseen(stage: Stage): void {
+function replaceUnseen(stage: ScriptedWitness): void {
   stage.found([stage.a]);
   stage.exile(stage.a);
   stage.announce(stage.b);
@@ -22,7 +22,7 @@ function replaceUnseen(stage: Stage): void {
 }
 
 /** What the manual names as beyond the promises. */
-const LIMITS: Record<string, (stage: Stage) => void> = {
+const LIMITS: Record<string, (stage: ScriptedWitness) => void> = {
   "a witness that writes without comparing"(stage) {
     stage.register.flaws.compares = false;
     stage.exile(stage.b);
@@ -51,7 +51,7 @@ const LIMITS: Record<string, (stage: Stage) => void> = {
 
 for (const [name, begin] of Object.entries(LIMITS)) {
   Deno.test(`the checker sees two leaders with ${name}`, () => {
-    const play = (stage: Stage): void => {
+    const play = (stage: ScriptedWitness): void => {
       begin(stage);
       stage.run(2 * TIMEOUT);
     };

@@ -75,7 +75,7 @@ export async function install(...packages: readonly string[]): Promise<string> {
 }
 
 /** The processes of one test, their directory and their log. */
-export class Stage implements AsyncDisposable {
+export class LocalProcesses implements AsyncDisposable {
   readonly installed: string;
   readonly home: string = Deno.makeTempDirSync({ prefix: "local-" });
   readonly directory: string = `${this.home}/state`;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Cluster, type ClusterSettings } from "../../../support/harness/cluster.ts";
+import { type ClusterSettings, ProcessCluster } from "../../../support/harness/process_cluster.ts";
 import { sleep, until } from "../../../support/harness/waiting.ts";
 import type { MemberProcess } from "../../../support/harness/member_process.ts";
 import { Network } from "../../../support/harness/netns/network.ts";
@@ -33,12 +33,12 @@ export function makeNetwork(): Promise<Network> {
 }
 
 /** The members, and the network between them. */
-export class Stage {
+export class NamespacedMembers {
   readonly network: Network;
-  readonly cluster: Cluster;
+  readonly cluster: ProcessCluster;
   readonly #runtimes: Runtimes;
 
-  private constructor(network: Network, cluster: Cluster, runtimes: Runtimes) {
+  private constructor(network: Network, cluster: ProcessCluster, runtimes: Runtimes) {
     this.network = network;
     this.cluster = cluster;
     this.#runtimes = runtimes;
@@ -48,8 +48,8 @@ export class Stage {
     network: Network,
     runtimes: Runtimes,
     settings: Partial<Pick<ClusterSettings, "relay" | "quorum" | "timeout">> = {},
-  ): Promise<Stage> {
-    const cluster = await Cluster.start({
+  ): Promise<NamespacedMembers> {
+    const cluster = await ProcessCluster.start({
       ...TIMING,
       count: COUNT,
       stallTimeout: 10_000,
@@ -59,7 +59,7 @@ export class Stage {
       launch: (index) => runtimes.launch(index, network, `m${index + 1}`),
       ...settings,
     });
-    const stage = new Stage(network, cluster, runtimes);
+    const stage = new NamespacedMembers(network, cluster, runtimes);
     try {
       await cluster.joinAll();
     } catch (error) {

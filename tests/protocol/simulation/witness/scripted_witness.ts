@@ -38,7 +38,7 @@ export interface Setting {
 }
 
 /** Three members, of which `a` is the heaviest. They read on every tick, and write only what the scene says. */
-export class Stage {
+export class ScriptedWitness {
   readonly world: World<core.MemberState>;
   readonly a: Member;
   readonly b: Member;

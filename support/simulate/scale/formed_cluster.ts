@@ -22,7 +22,7 @@ const FORMATION_LIMIT = 120;
 const REST = { timeouts: 4, share: 0.015, most: 40 };
 
 /** A fully formed cluster and the experiment's own random generator. */
-export class Stage<MemberState> {
+export class FormedCluster<MemberState> {
   readonly world: World<MemberState>;
   readonly watch: Watch;
   readonly random: Random;

@@ -24,7 +24,7 @@ export const KINDS = {
   "fixed voters and a secret": { hasPeers: true, secret: SECRET },
 };
 
-export class Stage {
+export class SurveyedCluster {
   members = [];
   /** The members' events of membership and leadership, and their log lines above `debug`. */
   seen = [];
@@ -40,7 +40,7 @@ export class Stage {
 
   /** Starts the members, each with a named election and the shards, and waits until they are calm. */
   static async start(kind, options = {}) {
-    const stage = new Stage(kind);
+    const stage = new SurveyedCluster(kind);
     for (let index = 0; index < (kind.size ?? 3); index++) {
       const member = stage.join(index, options);
       member.election("invoices");
@@ -149,12 +149,12 @@ export class Stage {
   }
 }
 
-/** The part of an answer that {@linkcode Stage.belief} predicts. */
+/** The part of an answer that {@linkcode SurveyedCluster.belief} predicts. */
 export function comparable({ leader, members, elections }) {
   return { leader, members, elections: Object.fromEntries(elections.map(({ name, leader }) => [name, leader])) };
 }
 
-/** Whether an entry of {@linkcode Stage.seen} is a visitor's coming or going. */
+/** Whether an entry of {@linkcode SurveyedCluster.seen} is a visitor's coming or going. */
 export function isVisit({ what, about }) {
   return ["added", "removed"].includes(what) && about.includes("democracy-members-");
 }

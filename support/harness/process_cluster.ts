@@ -31,7 +31,7 @@ export interface ClusterSettings extends
   readonly relay?: (bound: readonly string[]) => Promise<readonly string[]>;
 }
 
-/** The members' observations since {@linkcode Cluster.watch}. */
+/** The members' observations since {@linkcode ProcessCluster.watch}. */
 export interface ClusterRecord {
   readonly members: ReadonlyMap<string, MemberRecord>;
   readonly beliefs: readonly MemberBelief[];
@@ -39,7 +39,7 @@ export interface ClusterRecord {
 }
 
 /** A cluster whose first member is the heaviest. */
-export class Cluster {
+export class ProcessCluster {
   readonly settings: ClusterSettings;
   /** Heaviest first. */
   readonly members: MemberProcess[] = [];
@@ -60,9 +60,9 @@ export class Cluster {
   }
 
   /** Starts the processes; none has joined yet. */
-  static async start(settings: ClusterSettings): Promise<Cluster> {
+  static async start(settings: ClusterSettings): Promise<ProcessCluster> {
     const sources = settings.sources ?? await freeAddresses(settings.count);
-    const cluster = new Cluster(settings, sources, await settings.relay?.(sources) ?? sources);
+    const cluster = new ProcessCluster(settings, sources, await settings.relay?.(sources) ?? sources);
     for (let index = 0; index < settings.count; index++) cluster.#spawn(index);
     return cluster;
   }
@@ -131,7 +131,7 @@ export class Cluster {
     await Promise.all(this.present().map((member) => member.ask({ name: "watch" })));
   }
 
-  /** Returns the observations since {@linkcode Cluster.watch}, including those of killed members. */
+  /** Returns the observations since {@linkcode ProcessCluster.watch}, including those of killed members. */
   async record(): Promise<ClusterRecord> {
     const members = new Map<string, MemberRecord>();
     await Promise.all(

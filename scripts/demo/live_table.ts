@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Cluster } from "../../support/harness/cluster.ts";
+import type { ProcessCluster } from "../../support/harness/process_cluster.ts";
 import type { MemberProcess } from "../../support/harness/member_process.ts";
 import type { Screen } from "./screen.ts";
 import { table } from "../../support/harness/table.ts";
@@ -13,14 +13,14 @@ import { table } from "../../support/harness/table.ts";
 const REFRESH = 100;
 
 /** Shows a cluster on a screen. */
-export class Stage {
-  readonly #cluster: Cluster;
+export class LiveTable {
+  readonly #cluster: ProcessCluster;
   readonly #screen: Screen;
   readonly #started = performance.now();
   readonly #clock: ReturnType<typeof setInterval>;
   #told = "";
 
-  constructor(cluster: Cluster, screen: Screen) {
+  constructor(cluster: ProcessCluster, screen: Screen) {
     this.#cluster = cluster;
     this.#screen = screen;
     this.#clock = setInterval(() => this.#show(), REFRESH);

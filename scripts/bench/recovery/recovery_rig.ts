@@ -48,7 +48,7 @@ interface Parts {
 }
 
 /** What a scene works with. Disposing of it ends its processes, and removes its namespaces and files. */
-export class Stage implements AsyncDisposable {
+export class RecoveryRig implements AsyncDisposable {
   readonly network: Network;
   readonly store: Server;
   /** Those that have ended too. */
@@ -65,7 +65,7 @@ export class Stage implements AsyncDisposable {
   }
 
   /** Sets up the network and the store. Once `signal` aborts, every wait rejects. */
-  static async open(system: System, effort: Effort, signal: AbortSignal): Promise<Stage> {
+  static async open(system: System, effort: Effort, signal: AbortSignal): Promise<RecoveryRig> {
     await using stack = new AsyncDisposableStack();
     const network = stack.adopt(await Network.make({ [STORE_PLACE]: [STORE_HOST] }), (made) => made.remove());
     const folder = await Deno.makeTempDir({ prefix: "democracy_recovery_" });
@@ -75,7 +75,7 @@ export class Stage implements AsyncDisposable {
       await (system.store === "postgres" ? startPostgres(site) : startRedis({ ...site, settings: DURABLE_REDIS })),
     );
     const member = await memberOf(system, store, effort);
-    return new Stage({ system, effort, signal, network, store, folder, member, resources: stack.move() });
+    return new RecoveryRig({ system, effort, signal, network, store, folder, member, resources: stack.move() });
   }
 
   /** The instances that the scene has not ended. */
