@@ -8,6 +8,7 @@
 import process from "node:process";
 import { builtin, IS_WINDOWS } from "./builtin.ts";
 import { codeOf } from "./error_code.ts";
+import { IS_DENO } from "./runtime.ts";
 
 /** One of Deno's permission descriptors. */
 export interface Permission {
@@ -22,8 +23,7 @@ export interface Permission {
  * when the operation is tried.
  */
 export function isGranted(permission: Permission): boolean {
-  const { permissions } = Object(Reflect.get(globalThis, "Deno"));
-  return permissions === undefined || permissions.querySync(permission).state === "granted";
+  return !IS_DENO || Reflect.get(globalThis, "Deno").permissions.querySync(permission).state === "granted";
 }
 
 /** Returns what `find` returns, or undefined if it throws or the permission is not granted. */
@@ -77,8 +77,7 @@ export function memoryBelowLimit(): number {
 export function ownHostName(): string {
   // Loading node:os takes up to 20 ms and 1 MB, so prefer Deno's own API or Linux's /proc.
   const find = (): string => {
-    const deno = Reflect.get(globalThis, "Deno");
-    if (deno !== undefined) return deno.hostname();
+    if (IS_DENO) return Reflect.get(globalThis, "Deno").hostname();
     if (IS_WINDOWS) return builtin("node:os").hostname();
     try {
       return builtin("node:fs").readFileSync("/proc/sys/kernel/hostname", "utf8").trim();

@@ -6,6 +6,7 @@
 
 import type { Readable } from "node:stream";
 import { builtin } from "../base/builtin.ts";
+import { IS_DENO } from "../base/runtime.ts";
 import { type Answer, byName, type HeaderList, type Incoming, mayHaveBody } from "./message.ts";
 
 /** The highest `idleTimeout` that Bun accepts, in seconds. */
@@ -38,7 +39,7 @@ export function incomingOf(request: Request, idleLimit?: IdleLimit): Incoming {
     target: url.replace(/^[^/]*\/\/[^/]*/u, "").replace(/\P{ASCII}+/gu, encodeURI),
     headers,
     // Deno prints a warning when `request.signal` is read.
-    left: "Deno" in globalThis ? new AbortController().signal : request.signal,
+    left: IS_DENO ? new AbortController().signal : request.signal,
     isBodyUsed: () => request.bodyUsed,
     takeBody(): Readable | undefined {
       idleLimit?.lift();

@@ -9,6 +9,7 @@ import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, LIMITS } from "../base/limits.ts";
 import type { Witness } from "../contracts/witness.ts";
+import { requireRuntime } from "../base/runtime.ts";
 import { checkRange, MAX_SPAN } from "./ranges.ts";
 
 /** Options for {@linkcode checkWitness}. */
@@ -203,6 +204,7 @@ async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
  * ```
  */
 export async function checkWitness(witness: Witness, options: WitnessCheckOptions = {}): Promise<void> {
+  requireRuntime("check the witness");
   const { key = `democracy-check-${crypto.randomUUID()}`, timeout = LIMITS.storeCallTimeout, second = witness } =
     options;
   new Checks("check the witness").known(options, ["key", "second", "timeout"]);

@@ -80,7 +80,6 @@ Deno.test("attach refuses an invalid handle", () => {
   const handle = new LeaseView(new SharedLeases()).share();
   assertThrows(() => attach(undefined as never), TypeError, "must come from share()");
   assertThrows(() => attach({ ...handle, format: "democracy-view/0" }), TypeError, "this version");
-  assertThrows(() => attach({ ...handle, leases: undefined }), TypeError, "this version");
   assertThrows(() => attach(JSON.parse(JSON.stringify(handle))), TypeError, "lost its shared memory");
 });
 

@@ -10,6 +10,7 @@
 
 import process from "node:process";
 import { builtin } from "../../base/builtin.ts";
+import { IS_DENO } from "../../base/runtime.ts";
 import { observe } from "./observe.ts";
 
 /** Calls `onRaise` just before the program raises a signal. Returns a function that stops this. */
@@ -19,7 +20,7 @@ export function observeRaises(onRaise: (name: string) => void): () => void {
     const [name] = Object.entries(signals).find((entry) => entry.some((each) => each === signal)) ?? [];
     if (name !== undefined && reachesSelf(Number(pid))) onRaise(name);
   };
-  const owners = "Deno" in globalThis ? [process, Object(globalThis).Deno] : [process];
+  const owners = IS_DENO ? [process, Object(globalThis).Deno] : [process];
   const stops = owners.map((owner) => observe(owner, "kill", onKill));
   return () => stops.forEach((stop) => stop());
 }

@@ -7,6 +7,7 @@
 import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { soon } from "../../base/soon.ts";
+import { IS_BUN, IS_DENO } from "../../base/runtime.ts";
 
 /** Marks the listeners of this library, of which a process may load several copies. */
 const OURS = Symbol.for("@polis/democracy/signal-listener");
@@ -38,7 +39,7 @@ export class OurListener {
     this.#listener = Object.assign(() => onArrival(), { [OURS]: true });
     // Outside Deno, `#listener` moves back to the front whenever the application adds a listener. Deno calls listeners in
     // the order in which they were added, even prepended ones, so there the removals are reported instead.
-    this.#stopFollowing = "Deno" in globalThis
+    this.#stopFollowing = IS_DENO
       ? follow("removeListener", name, onRemoval)
       : follow("newListener", name, () => soon(() => this.#comeFirst()));
   }
@@ -95,7 +96,7 @@ export function countOwnListeners(name: NodeJS.Signals): number {
 export function mayLeaveDuringWork(name: NodeJS.Signals): boolean {
   // Bun's `rawListeners` does not mark the listeners of `once`. And without the library's listeners, the package
   // signal-exit might find no other listener, and end the process during the work.
-  if ("Bun" in globalThis || countExitHooks() > 0) return false;
+  if (IS_BUN || countExitHooks() > 0) return false;
   return events.rawListeners(name).some((each) => !(OURS in each) && !("listener" in each));
 }
 

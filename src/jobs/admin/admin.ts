@@ -11,6 +11,7 @@ import { describe } from "../../base/errors.ts";
 import { BOUNDS } from "../../base/limits.ts";
 import { isPrintable } from "../../base/printable.ts";
 import { textBytes } from "../../core/message/size.ts";
+import { requireRuntime } from "../../base/runtime.ts";
 import { type JobHost, jobHostOf } from "../job_host.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import {
@@ -108,6 +109,7 @@ export class Admin {
   readonly #store: Witness | undefined;
 
   constructor(source: Democracy | JobAdminOptions) {
+    requireRuntime("control jobs");
     const host = this.#host = jobHostOf(source);
     const { cluster, store } = host === undefined
       ? Object(source)

@@ -5,6 +5,7 @@
  */
 
 import { WitnessError } from "../../base/errors.ts";
+import { IS_DENO } from "../../base/runtime.ts";
 import { hasMethods } from "../clients.ts";
 import type { StoreKind } from "../connection/kind.ts";
 import { kvConnector, type KvDriver } from "./link.ts";
@@ -19,8 +20,9 @@ export const DENO_KV_KIND: StoreKind = {
   packages: ["@deno/kv"],
   fetched: "npm:@deno/kv@0.14",
   builtIn() {
+    if (!IS_DENO) return undefined;
     const deno = Reflect.get(globalThis, "Deno");
-    if (deno === undefined || hasMethods(deno, "openKv")) return deno;
+    if (hasMethods(deno, "openKv")) return deno;
     throw new WitnessError(
       'Cannot use Deno KV: run Deno with --unstable-kv, or add "unstable": ["kv"] to deno.json',
     );

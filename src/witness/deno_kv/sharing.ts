@@ -9,6 +9,7 @@ import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { onMoving } from "../../base/change_advice.ts";
 import { isGranted, optional, optionalVariable } from "../../base/permission.ts";
+import { IS_DENO } from "../../base/runtime.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
@@ -55,7 +56,7 @@ export function clientRisk(kv: DenoKvClient): string | undefined {
   if (kv.constructor?.name === "InMemoryKv") {
     return "denoKv() has a database in memory, so every other process elects its own leader. Give openKv() a path or a URL";
   }
-  if (!("Deno" in globalThis) || !hasDescriptorLinks()) return undefined;
+  if (!IS_DENO || !hasDescriptorLinks()) return undefined;
   const files = readdirSync(DESCRIPTOR_LINKS).map((number) => `${DESCRIPTOR_LINKS}/${number}`)
     .map((path) => optional({ name: "read", path }, () => readlinkSync(path)) ?? "");
   if (!files.some((path) => DEFAULT_KV_FILE.test(path) && isContainersOwn(path))) return undefined;
