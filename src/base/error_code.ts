@@ -1,13 +1,20 @@
 /**
- * Reads the code and the causes of a runtime's error.
+ * Recognizes an error, and reads its code, message and causes.
  *
  * @module
  */
 
-/**
- * Returns a code such as `ENOENT`, if the error has one. It does not test `instanceof Error`, because Node's own errors
- * fail that test inside Jest's sandbox.
- */
+/** Node's own errors fail `instanceof` in Jest's sandbox, and Bun's `DOMException` fails `Error.isError`. */
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || Error.isError(value);
+}
+
+/** Returns an error's message, or the text of whatever else was thrown. */
+export function messageOf(thrown: unknown): string {
+  return isError(thrown) ? thrown.message : String(thrown);
+}
+
+/** Returns a code such as `ENOENT`, if the error has one. */
 export function codeOf(error: unknown): string | undefined {
   return typeof error === "object" && error !== null && "code" in error ? String(error.code) : undefined;
 }

@@ -7,6 +7,7 @@
 
 import { withoutPasswords } from "./passwords.ts";
 import { escapeUnprintable } from "./printable.ts";
+import { isError } from "./error_code.ts";
 
 /** A machine-readable error code. */
 export type DemocracyErrorCode =
@@ -290,7 +291,7 @@ export function brand(Class: { readonly prototype: Error }, name: string): void 
 
 /** Serializes an error for another thread. Structured cloning would lose its class and code. */
 export function errorToData(error: unknown): ErrorData {
-  if (error instanceof Error) return { name: error.name, message: error.message, stack: error.stack };
+  if (isError(error)) return { name: error.name, message: error.message, stack: error.stack };
   return { name: "Error", message: String(error), stack: undefined };
 }
 

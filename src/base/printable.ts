@@ -49,10 +49,10 @@ export function isPrintable(text: string): boolean {
  * ```
  */
 export function escapeUnprintable(text: string): string {
-  return isPrintable(text) ? text : text.replace(ALL_UNPRINTABLE, escape);
+  return isPrintable(text) ? text : text.replace(ALL_UNPRINTABLE, unicodeEscapes);
 }
 
-function escape(character: string): string {
-  const units = Array.from({ length: character.length }, (_, index) => character.charCodeAt(index));
-  return units.map((unit) => `\\u${unit.toString(16).padStart(4, "0")}`).join("");
+/** Writes each UTF-16 code unit of the text as a JSON escape, such as `\u00e9`. */
+export function unicodeEscapes(text: string): string {
+  return text.split("").map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`).join("");
 }

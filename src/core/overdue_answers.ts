@@ -18,7 +18,9 @@ export function isAnswerOverdue({ election, membership, context }: MemberState, 
   const { boot, interval, timeout, drift } = context.config;
   const { leader } = election;
   const lateFrom = now - LATE_INTERVALS * interval;
-  if ([...membership.probing.peers].some((peer) => peer.probe!.startedAt + distanceTo(peer) < lateFrom)) return true;
+  if (membership.probing.peers.values().some((peer) => peer.probe!.startedAt + distanceTo(peer) < lateFrom)) {
+    return true;
+  }
   const distance = Math.max(0, ...membership.voterPeers.items.map(distanceTo));
   if (awaitsAnswers(election) && election.askedAt + distance < lateFrom) return true;
   if (!isMeshed(membership) || leader === undefined || leader.boot === boot) return false;

@@ -7,6 +7,7 @@
 import { inWords } from "../base/log/error_text.ts";
 import type { Level, Log } from "../base/log/events.ts";
 import type { Logger } from "../base/logger.ts";
+import { isError } from "../base/error_code.ts";
 
 /**
  * Pass this as the last argument of a logger's method to mark the line as the end of a failure. A discovery's `Logger`
@@ -25,7 +26,7 @@ export function discoveryLogger(log: Log): Logger {
     const mark = [RECOVERED, MISCONFIGURED].find(({ event }) => event === Object(details.at(-1)).event);
     if (mark !== undefined) details.pop();
     const event = mark?.event ?? (level === "warn" || level === "error" ? "discovery-failed" : "discovery");
-    const err = details.find((detail) => detail instanceof Error);
+    const err = details.find(isError);
     log(level, event, inWords(message, details.filter((detail) => detail !== err)), err && { err });
   };
   return { debug: method("debug"), info: method("info"), warn: method("warn"), error: method("error") };

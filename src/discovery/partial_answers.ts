@@ -69,7 +69,7 @@ export class PartialAnswers {
    * like a random selection. Its next `CACHED_REPEATS` repeats do not count, because they probably come from a cache.
    */
   #counts(reply: ReadonlySet<string>): boolean {
-    const gains = [...reply].some((address) => !this.#last.has(address));
+    const gains = reply.values().some((address) => !this.#last.has(address));
     const isRepeat = !gains && reply.size === this.#last.size;
     this.#last = reply;
     if (isRepeat) return this.#excused-- <= 0;

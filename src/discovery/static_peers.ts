@@ -84,7 +84,7 @@ export class StaticPeers implements Discovery {
     yield this.#update(names, peerContext);
     if (names.length === 0) return;
 
-    const stop = new LinkedController(context.signal);
+    using stop = new LinkedController(context.signal);
     const changes = new Changes(stop.signal);
     try {
       const following: Following = { signal: stop.signal, peerContext, onChange: () => changes.report() };
@@ -93,7 +93,6 @@ export class StaticPeers implements Discovery {
       while (await changes.next()) yield this.#update(names, peerContext);
     } finally {
       stop.abort();
-      stop.release();
     }
   }
 

@@ -20,7 +20,7 @@ export class WithVoters implements Discovery {
     const [one, other] = eitherStale(context);
     // If `peers` throws, only a signal can stop the lookups of the voters' names. A generator's `return` waits for its
     // next update, which may never come.
-    const stop = new LinkedController(context.signal);
+    using stop = new LinkedController(context.signal);
     try {
       const updates = merge(this.peers.watch(one), this.voters.watch({ ...other, signal: stop.signal }));
       for await (const [who, update] of updates) {
@@ -34,7 +34,6 @@ export class WithVoters implements Discovery {
       }
     } finally {
       stop.abort();
-      stop.release();
     }
   }
 }

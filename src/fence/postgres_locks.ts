@@ -8,7 +8,7 @@
  * @module
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { ON_CHANGING } from "../base/change_advice.ts";
 import { literal } from "../witness/postgres/names.ts";
 import { noTransactionError } from "./errors.ts";
@@ -44,7 +44,7 @@ interface Keys {
 
 function keysOf({ key, holder: [token, member] }: RowValues): Keys {
   const [ofRow, ofMember] = [key, [...key, token, member]]
-    .map((parts) => createHash("sha256").update(JSON.stringify(parts)).digest());
+    .map((parts) => hash("sha256", JSON.stringify(parts), "buffer"));
   const mark = ofRow!.readBigInt64BE(8);
   const check = ofRow!.readBigInt64BE(16);
   return {

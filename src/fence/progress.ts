@@ -9,6 +9,7 @@
 import { describe, StateError } from "../base/errors.ts";
 import { textBytes } from "../core/message/size.ts";
 import type { FenceHolder, FiringId } from "../host/work/holder.ts";
+import { unicodeEscapes } from "../base/printable.ts";
 import { FENCE, SAVE } from "./errors.ts";
 
 const FENCE_FIELD = "democracy-fence";
@@ -56,10 +57,7 @@ export function parseSaved(text: string): Saved {
 
 /** Returns ASCII, which a database of any encoding can hold. */
 export function formatSaved(saved: Saved): string {
-  return JSON.stringify({ [FENCE_FIELD]: FENCE_FORMAT, ...saved }).replace(
-    /\P{ASCII}+/gu,
-    (text) => text.split("").map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`).join(""),
-  );
+  return JSON.stringify({ [FENCE_FIELD]: FENCE_FORMAT, ...saved }).replace(/\P{ASCII}+/gu, unicodeEscapes);
 }
 
 /** Returns a holder's progress, or undefined if its firing may have had some that was evicted. */

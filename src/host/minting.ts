@@ -14,6 +14,7 @@ import { LIMITS } from "../base/limits.ts";
 import { Semaphore } from "../base/semaphore.ts";
 import { unlessAborted } from "../base/waits.ts";
 import type { Fencing, MintRequest } from "../contracts/fencing.ts";
+import { isError } from "../base/error_code.ts";
 import { StandAside } from "./work/stand_aside.ts";
 import { TroubleLog } from "../base/log/trouble.ts";
 import type { Log } from "../base/log/events.ts";
@@ -71,7 +72,7 @@ export class Minter {
   async mint(request: MintRequest, doublings: number): Promise<number> {
     const { clock } = this;
     const deadline = Math.max(this.#deadline, doubled(this.#deadline, doublings, DEADLINE.most));
-    // `call.release()` is not needed, because `request.signal` serves only this request and is collected with it.
+    // `call` needs no disposal, because `request.signal` serves only this request and is collected with it.
     const call = new LinkedController(request.signal);
     const { signal } = call;
     let startedAt = Infinity;
@@ -170,7 +171,7 @@ export class Minting {
 
   #fail(term: number, error: unknown): void {
     const ms = doubled(AS_LAST_RESORT.first, this.#aside.failures, AS_LAST_RESORT.longest);
-    const text = error instanceof Error ? error.message : describe(error);
+    const text = isError(error) ? error.message : describe(error);
     this.#term = undefined;
     this.#failure?.cancel();
     this.#failure = { text, cancel: this.#minter.clock.after(ms, () => this.#forgive()) };

@@ -40,7 +40,7 @@ export function warnOfReload(
   const members: Map<ReloadableMember, string> = Reflect.get(globalThis, MEMBERS) ?? new Map();
   Reflect.defineProperty(globalThis, MEMBERS, { value: members });
   const key = JSON.stringify([cluster, id, source]);
-  if ([...members].some(([other, otherKey]) => otherKey === key && other.isRunning())) member.advise(RELOADED);
+  if (members.entries().some(([other, otherKey]) => otherKey === key && other.isRunning())) member.advise(RELOADED);
   members.set(member, key);
   onAbort(member.over, () => members.delete(member));
 }

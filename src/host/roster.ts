@@ -67,7 +67,7 @@ export class Roster {
   }
 
   hasEligiblePeer(): boolean {
-    return [...this.#peers.values()].some(({ eligible }) => eligible);
+    return this.#peers.values().some(({ eligible }) => eligible);
   }
 
   /** Whether a live peer with this id is willing to lead. */

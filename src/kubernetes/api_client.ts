@@ -107,7 +107,7 @@ export class ApiClient {
   async *watch(request: ApiRequest, seconds: number, onOpen?: () => void): AsyncGenerator<JsonObject, void, void> {
     const silence = seconds * 1000 + API_LIMITS.watchGrace;
     const query = { ...request.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds: String(seconds) };
-    const limit = new LinkedController(request.signal);
+    using limit = new LinkedController(request.signal);
     // Until the headers arrive, count only the time in which this thread runs, because a blocked thread delays every
     // step of connecting. Such a clock needs a frequent timer. So the later limits on silence use plain timers, which
     // let an idle watch sleep.
@@ -130,7 +130,6 @@ export class ApiClient {
     } catch (error) {
       throw limit.signal.aborted ? limit.signal.reason : error;
     } finally {
-      limit.release();
       // Close the connection if the response was not fully read.
       limit.abort(new Error("The request has ended"));
     }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { checkName, type Environment, textOf } from "./environment.ts";
 import { MAX_NAME_LENGTH } from "./limits.ts";
 
@@ -20,7 +20,7 @@ const JOBS_SUFFIX = ".jobs";
  */
 export function jobsLeaseOf(name: string): string {
   if (name.length + JOBS_SUFFIX.length <= MAX_NAME_LENGTH) return `${name}${JOBS_SUFFIX}`;
-  const end = `${createHash("sha256").update(name).digest("hex").slice(0, 16)}${JOBS_SUFFIX}`;
+  const end = `${hash("sha256", name).slice(0, 16)}${JOBS_SUFFIX}`;
   return `${name.slice(0, MAX_NAME_LENGTH - end.length)}${end}`;
 }
 

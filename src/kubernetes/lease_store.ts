@@ -104,7 +104,7 @@ export class LeaseStore implements Witness {
       const unneeded = new AbortController();
       const cleanups: (() => void)[] = [];
       const abortIfUnneeded = (): void => {
-        if (![...batch].some((call) => this.#calls.has(call))) unneeded.abort();
+        if (!batch.values().some((call) => this.#calls.has(call))) unneeded.abort();
       };
       const admit = (call: Call): void => {
         batch.add(call);

@@ -7,6 +7,7 @@
 import { clearInterval, setInterval } from "node:timers";
 import { builtin } from "../base/builtin.ts";
 import { onAbort } from "../base/abort.ts";
+import { isError } from "../base/error_code.ts";
 import type { SecretFollower } from "./secret_source.ts";
 import { isComment, secretsOfFile } from "./secret_text.ts";
 
@@ -21,7 +22,7 @@ export function followSecretFile(path: string, initial: unknown, follower: Secre
   let hasFailed = false;
   const timer = setInterval(() => {
     const secret = readOrError(path);
-    const content = secret instanceof Error ? secret.message : JSON.stringify(secret);
+    const content = isError(secret) ? secret.message : JSON.stringify(secret);
     // Require two equal reads, so that a half-written file is not applied.
     const isStable = content === previous;
     previous = content;
@@ -62,7 +63,7 @@ function readOrError(path: string): (string | null)[] | Error {
 }
 
 async function applySecrets(secret: (string | null)[] | Error, follower: SecretFollower): Promise<void> {
-  if (secret instanceof Error) throw secret;
+  if (isError(secret)) throw secret;
   if (secret.length === 1 && isComment(secret[0] ?? "")) throw new TypeError("The secret file has only a comment");
   await follower.update({ secret });
 }

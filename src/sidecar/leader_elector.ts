@@ -5,13 +5,15 @@
  * @module
  */
 
+import { unicodeEscapes } from "../base/printable.ts";
+
 const encoder = new TextEncoder();
 
 /** Encodes a JSON string like Go, which escapes characters that are unsafe in HTML or JavaScript. */
 function goString(text: string): string {
   // Match whole escapes, so that the second half of an escaped backslash does not start a new one.
   return JSON.stringify(text).replace(/\\.|[<>&\u2028\u2029]/gu, (match) => {
-    if (match.length === 1) return `\\u${match.charCodeAt(0).toString(16).padStart(4, "0")}`;
+    if (match.length === 1) return unicodeEscapes(match);
     return match === "\\b" ? "\\u0008" : match === "\\f" ? "\\u000c" : match;
   });
 }

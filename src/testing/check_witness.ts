@@ -10,6 +10,7 @@ import { describe } from "../base/errors.ts";
 import { BOUNDS, LIMITS } from "../base/limits.ts";
 import type { Witness } from "../contracts/witness.ts";
 import { requireRuntime } from "../base/runtime.ts";
+import { isError } from "../base/error_code.ts";
 import { checkRange, MAX_SPAN } from "./ranges.ts";
 
 /** Options for {@linkcode checkWitness}. */
@@ -222,7 +223,7 @@ export async function checkWitness(witness: Witness, options: WitnessCheckOption
     await check(one, other).catch((error) => {
       const broken = `The witness breaks the clause "${clause}"`;
       if (error instanceof Breach) throw new Error(`${broken}: ${error.message}`);
-      throw new Error(`${broken}: a call threw ${error instanceof Error ? error : describe(error)}`, { cause: error });
+      throw new Error(`${broken}: a call threw ${isError(error) ? error : describe(error)}`, { cause: error });
     });
   }
 }

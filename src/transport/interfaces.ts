@@ -23,7 +23,7 @@ export function localHosts(): ReadonlySet<string> {
 
 /** Whether the result of {@linkcode localHosts} has only loopback and link-local addresses, as early in a boot. */
 export function isOffline(hosts: ReadonlySet<string>): boolean {
-  return hosts.size > 0 && [...hosts].every(isLocalOnly);
+  return hosts.size > 0 && hosts.values().every(isLocalOnly);
 }
 
 /** Whether a canonical IP address is a loopback or link-local one. */

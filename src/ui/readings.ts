@@ -8,6 +8,7 @@ import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { asLogLine } from "../base/log/error_text.ts";
 import { withoutPasswords } from "../base/passwords.ts";
 import { endsWithin } from "../base/waits.ts";
+import { messageOf } from "../base/error_code.ts";
 
 /** The last value that was read successfully, and the error of the latest read if that one has failed. */
 export interface Reading<Value> {
@@ -84,5 +85,5 @@ export class SharedReading<Value> {
 
 /** Returns a store's error as the page shows it: on one line, and without passwords. */
 export function shownError(error: unknown): string {
-  return asLogLine(withoutPasswords(error instanceof Error ? error.message : String(error)));
+  return asLogLine(withoutPasswords(messageOf(error)));
 }

@@ -7,7 +7,7 @@
 
 import { Buffer } from "node:buffer";
 import { dirname } from "node:path";
-import { codeOf } from "../base/error_code.ts";
+import { codeOf, isError, messageOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
 import type { SavedState, Storage } from "../core/saved_state.ts";
 import { describe, PermissionError, StateError } from "../base/errors.ts";
@@ -142,7 +142,7 @@ export class StateFile implements Storage {
   #explain(cause: unknown): Error {
     if (cause instanceof StateError) return cause;
     const folder = dirname(this.path);
-    if (cause instanceof Error && cause.name === "NotCapable") {
+    if (isError(cause) && cause.name === "NotCapable") {
       const remedy = `run Deno with --allow-read and --allow-write for ${folder}`;
       return new PermissionError(`Cannot use the state file ${this.path}: ${remedy}`);
     }
@@ -158,10 +158,6 @@ export class StateFile implements Storage {
   #error(reason: string): StateError {
     return new StateError(`Cannot use the state file ${this.path}: ${reason}`);
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 function ownerName({ member, cluster }: StateOwner): string {

@@ -74,10 +74,10 @@ Deno.test("a linked controller aborts with the reason of its first source to abo
   const [one, other] = [counted(), counted()];
   const link = () => new LinkedController(one.controller.signal, other.controller.signal);
   const [released, linked] = [link(), link()];
-  released.release();
+  released[Symbol.dispose]();
   other.controller.abort("enough");
   assertEquals([released.signal.aborted, linked.signal.reason, one.count()], [false, "enough", 1]);
-  linked.release();
+  linked[Symbol.dispose]();
   assertEquals(one.count(), 0);
   assertEquals(link().signal.reason, "enough");
 });
@@ -91,7 +91,7 @@ Deno.test("a linked controller has one time limit at most, and none once it is r
   assertEquals([...timers.keys()], [2]);
   timers.get(2)();
   assertEquals(linked.signal.reason.message, "second");
-  linked.release();
+  linked[Symbol.dispose]();
   assertEquals(timers.size, 0);
   linked.abortAfter(3, "third", clock);
   assertEquals(timers.size, 0);

@@ -5,7 +5,7 @@
  */
 
 import { inspect } from "node:util";
-import { codeOf, messagesIn } from "../error_code.ts";
+import { codeOf, isError, messagesIn } from "../error_code.ts";
 import { escapeUnprintable, isPrintable } from "../printable.ts";
 import { withoutPasswords } from "../passwords.ts";
 
@@ -34,7 +34,7 @@ const MAX_CAUSES = 4;
 /** Returns a failure, followed by its causes. */
 function chainOf(failure: unknown): unknown[] {
   const chain: unknown[] = [failure];
-  for (let error = failure; chain.length < MAX_CAUSES && error instanceof Error; error = error.cause) {
+  for (let error = failure; chain.length < MAX_CAUSES && isError(error); error = error.cause) {
     if (error.cause === undefined || chain.includes(error.cause)) break;
     chain.push(error.cause);
   }
@@ -43,9 +43,9 @@ function chainOf(failure: unknown): unknown[] {
 
 function wordsOf(detail: unknown): string {
   if (typeof detail === "string") return detail;
-  if (!(detail instanceof Error)) return inspect(detail, { depth: 4, breakLength: Infinity, compact: true });
+  if (!isError(detail)) return inspect(detail, { depth: 4, breakLength: Infinity, compact: true });
   const words: string[] = [];
-  for (const error of chainOf(detail).filter((each) => each instanceof Error)) {
+  for (const error of chainOf(detail).filter(isError)) {
     // A wrapping error often quotes its cause.
     if (!error.message || !words.some((said) => said.includes(error.message))) words.push(titleOf(error));
   }
@@ -64,7 +64,7 @@ export function withStack(message: string, failure: unknown): string {
 function stackOf(failure: unknown): string {
   return chainOf(failure).flatMap((error, index) => {
     const lead = index === 0 ? "" : "  caused by ";
-    return error instanceof Error ? [lead + titleOf(error), ...framesOf(error)] : [lead + wordsOf(error)];
+    return isError(error) ? [lead + titleOf(error), ...framesOf(error)] : [lead + wordsOf(error)];
   }).map(withoutPasswords).map(asLogLine).join("\n");
 }
 
@@ -88,7 +88,7 @@ function framesOf({ stack, message }: Error): string[] {
  * client attaches cyclic objects and credentials to it.
  */
 export function plainError(error: unknown, hasStack: boolean): object {
-  if (!(error instanceof Error)) return { type: typeof error, message: withoutPasswords(wordsOf(error)) };
+  if (!isError(error)) return { type: typeof error, message: withoutPasswords(wordsOf(error)) };
   const code = codeOf(error);
   return {
     type: error.name,

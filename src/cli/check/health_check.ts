@@ -8,6 +8,7 @@ import { LinkedController } from "../../base/abort.ts";
 import { BOUNDS } from "../../base/limits.ts";
 import { JOIN } from "../../base/checks.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
+import { isError } from "../../base/error_code.ts";
 import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
 import { UsageError } from "../errors/usage_error.ts";
 import { NotStartedError, type Probe, probeOf } from "./probe.ts";
@@ -42,7 +43,7 @@ export function readCheck(values: Values, environment: Environment): HealthCheck
 }
 
 async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Promise<CheckFailure | undefined> {
-  const limit = new LinkedController(stop);
+  using limit = new LinkedController(stop);
   limit.abortAfter(timeout, "The check has timed out");
   try {
     await probe(limit.signal);
@@ -50,13 +51,11 @@ async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Prom
   } catch (error) {
     if (limit.signal.aborted) return { kind: "failed", reason: `no result within ${timeout} ms` };
     return { kind: error instanceof NotStartedError ? "unstartable" : "failed", reason: reasonOf(error) };
-  } finally {
-    limit.release();
   }
 }
 
 function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
+  if (!isError(error)) return String(error);
   // `fetch` keeps the reason in the cause.
-  return withoutPasswords((error.cause instanceof Error && error.cause.message) || error.message);
+  return withoutPasswords((isError(error.cause) && error.cause.message) || error.message);
 }

@@ -68,7 +68,7 @@ const NAME_AND_SEPARATOR = /(?<![\w-])([\w-]+) ?(?:=|:(?=\s)|(?<=(?:\s|--|DEMOCR
 function cutAtSecret(text: string): string {
   // A message quotes a line break as `\n`. Two spaces in its place keep the positions, and the `n` out of the word.
   const spaced = text.replaceAll(/\\[nt]/gu, "  ");
-  const found = [...spaced.matchAll(NAME_AND_SEPARATOR)].find(([, word = ""]) => namesSecret(word));
+  const found = spaced.matchAll(NAME_AND_SEPARATOR).find(([, word = ""]) => namesSecret(word));
   return found === undefined ? text : `${text.slice(0, found.index + found[0].length)}***`;
 }
 

@@ -16,7 +16,8 @@ export function parseFiringTime(text: string): string {
   if (UNIX_MS.test(text)) return timeOf(Number(text))!;
   const at = Date.parse(text);
   // `Date.parse` also accepts local times, and dates such as 30 February. So accept the text only if formatting the
-  // parsed time, with or without its ms, gives the same text again.
+  // parsed time, with or without its ms, gives the same text again. Temporal would do that, but some builds of
+  // Node 26 lack it, such as Homebrew's.
   if (at >= 0 && [timeOf(at), instantOf(at)].includes(text)) return text;
   throw new UsageError(
     '--at needs a time in UTC as "list" prints it, such as 2030-01-31T02:00:00Z, or Unix ms (13 digits)',

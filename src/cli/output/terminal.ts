@@ -10,7 +10,7 @@
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { codeOf } from "../../base/error_code.ts";
+import { codeOf, isError } from "../../base/error_code.ts";
 import { escapeUnprintable } from "../../base/printable.ts";
 import { endsWithin } from "../../base/waits.ts";
 import { Outlet } from "./outlet.ts";
@@ -93,7 +93,7 @@ export function noteReported(error: Error): void {
 
 /** Writes an error and its context to stderr. Each Error is printed once, even if several callers report it. */
 export function complainOf(error: unknown, about?: string): void {
-  if (!(error instanceof Error)) return complain([about, String(error)].filter(Boolean).join(": "));
+  if (!isError(error)) return complain([about, String(error)].filter(Boolean).join(": "));
   if (known.has(error)) return;
   known.add(error);
   // The library's warnings already quote their cause.

@@ -14,7 +14,7 @@ const BEFORE_STORE = /(?:--|DEMOCRACY_)(?:witness|store)[\s="'\\]+/giu;
  * and sudo put a copy of the command line into an environment variable, which a child process must not inherit.
  */
 export function isCommandWith(text: string, url: StoreUrl): boolean {
-  const start = [...text.matchAll(BEFORE_STORE)].find((flag) => isStoreUrl(text.slice(flag.index + flag[0].length)))
+  const start = text.matchAll(BEFORE_STORE).find((flag) => isStoreUrl(text.slice(flag.index + flag[0].length)))
     ?.index;
   if (start === undefined) return false;
   const unquoted = (part: string): string => part.replace(/["'\\]/gu, "");

@@ -105,7 +105,7 @@ function ofQuorum(self: ElectionState, measure: (window: SendWindow) => number):
 export function sendQueued(self: ElectionState, hasAsked = false): void {
   const { named, windows, context: { now } } = self;
   // A new candidacy needs a request even if no claim can be sent, because this member votes for itself as it asks.
-  if (!hasAsked && (named.hasStood || (windows.size > 0 && [...windows.values()].some(hasClaimsToSend)))) {
+  if (!hasAsked && (named.hasStood || (windows.size > 0 && windows.values().some(hasClaimsToSend)))) {
     named.claimedAt = now;
     hasAsked = ask(self, false);
   }

@@ -68,7 +68,7 @@ export function pendingTerm({ releases, flights }: SendWindow, election: Electio
 
 /** Whether any peer has yet to acknowledge a release. */
 export function awaitsReleases({ windows }: ElectionState): boolean {
-  return [...windows.values()].some(({ releases, flights }) =>
+  return windows.values().some(({ releases, flights }) =>
     releases.size > 0 || flights.some(({ kind }) => kind === "release")
   );
 }

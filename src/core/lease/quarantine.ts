@@ -102,5 +102,5 @@ export function isIdle({ proposer, acceptor, context: { now, config } }: LeaseSt
 
 /** Whether this member knows that none of its votes is in force, so that peers may retire it as soon as it leaves. */
 export function hasNoVoteInForce(self: LeaseState): boolean {
-  return !isQuarantined(self) && ![...self.acceptor.states.values()].some((state) => isInForce(self, state));
+  return !isQuarantined(self) && !self.acceptor.states.values().some((state) => isInForce(self, state));
 }

@@ -68,7 +68,7 @@ export function retractTerm(self: LeaseState, { election, term, refusedAt, grant
   const state = acceptor.states.get(election);
   // A term that a peer has voted for is not taken back. That vote has to be released, and a release is allowed only for
   // a term that this member will never use again.
-  if (state === undefined || [...granted].some((address) => address !== voters.own)) return;
+  if (state === undefined || granted.values().some((address) => address !== voters.own)) return;
   if (election !== DEFAULT_ELECTION) return retractPromise(self, state, refusedAt ?? wall);
   if (refusedAt === undefined || term <= refusedAt + LIMITS.clockLead) return;
   terms.seen = terms.before.seen;

@@ -60,7 +60,7 @@ function briefCutsEnd({ context: { config } }: WitnessState, unreached: readonly
  */
 function mayBeBack(self: WitnessState, { lastAt, unreached }: PeerNotices): boolean {
   const { membership, context: { now, config: { timeout } } } = self;
-  return [...membership.byBoot.values()].some((peer) => {
+  return membership.byBoot.values().some((peer) => {
     // A new member listens for a timeout before it writes, and meets the others in that time unless it is cut off.
     const writesFrom = now - uptimeOf(self, peer) + timeout;
     if (writesFrom > lastAt) return false;

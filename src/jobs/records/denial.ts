@@ -5,7 +5,7 @@
  */
 
 import type { Democracy } from "../../api/democracy.ts";
-import { codeOf } from "../../base/error_code.ts";
+import { codeOf, isError } from "../../base/error_code.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { jobHostOf } from "../job_host.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
@@ -16,7 +16,7 @@ const OWN_DENIALS: readonly unknown[] = ["job", "witness", "permission"];
 
 /** Whether an error, or one of its causes, will come again however long the caller waits. */
 export function isDenial(error: unknown): boolean {
-  if (!(error instanceof Error)) return false;
+  if (!isError(error)) return false;
   return OWN_DENIALS.includes(codeOf(error)) || Object.values(STORE_KINDS).some((kind) => kind.isDenial(error)) ||
     isDenial(error.cause);
 }

@@ -5,6 +5,7 @@
  */
 
 import { ACTIVE_SPAN, outerOf, telemetry, type TraceContext } from "../../base/tracing.ts";
+import { isError } from "../../base/error_code.ts";
 import type { RunInfo } from "../records/record.ts";
 import { CancelledRun } from "../context.ts";
 import type { Job } from "./job.ts";
@@ -49,7 +50,7 @@ export function inRunSpan<Result extends { readonly last: RunInfo; readonly err:
   const end = (outcome: string, error: string | null, err?: unknown): void => {
     if (hasEnded) return;
     hasEnded = true;
-    if (err instanceof Error) safely(() => span.recordException(err));
+    if (isError(err)) safely(() => span.recordException(err));
     span.setAttribute("democracy.job.outcome", outcome);
     if (error !== null) span.setStatus({ code: STATUS_ERROR, message: error });
     safely(() => span.end());

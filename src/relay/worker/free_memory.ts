@@ -41,7 +41,7 @@ export function freeMemory(
       const textOf = (file: string): string => read(`${root}${path.join("/")}/${file}`);
       const unused = parseInt(textOf(limit)) - parseInt(textOf(usage));
       if (Number.isNaN(unused)) continue;
-      const cached = [...textOf("memory.stat").matchAll(cache)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+      const cached = textOf("memory.stat").matchAll(cache).reduce((sum, [, bytes]) => sum + Number(bytes), 0);
       least = Math.min(least, unused + cached);
     }
   }

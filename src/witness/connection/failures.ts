@@ -5,6 +5,7 @@
  */
 
 import { withoutPasswords } from "../../base/passwords.ts";
+import { isError } from "../../base/error_code.ts";
 import type { StoreKind } from "./kind.ts";
 import { STORE_KINDS, titleOf } from "./kinds.ts";
 import { reasonOf } from "./reason.ts";
@@ -38,7 +39,7 @@ export function withoutLogin(error: unknown): unknown {
 
 /** Whether an error, or one of its causes, is a refusal that retrying cannot cure, such as a wrong password. */
 export function isDeniedBy(kind: StoreKind, error: unknown): boolean {
-  return error instanceof Error && (kind.isDenial(error) || isDeniedBy(kind, error.cause));
+  return isError(error) && (kind.isDenial(error) || isDeniedBy(kind, error.cause));
 }
 
 function masked(text: string): string {

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { isError } from "../../base/error_code.ts";
+
 const readerMessages = new WeakMap<Error, string>();
 
 /** Returns the `error`, and remembers the message that replaces its own for a command that only reads. */
@@ -15,8 +17,8 @@ export function withReaderRemedy(error: Error, message: string): Error {
 
 /** Returns the `failure` of a call, after putting the remedy for a reader into its message, if a cause has one. */
 export function forReader(failure: unknown): unknown {
-  if (!(failure instanceof Error)) return failure;
-  for (let cause: unknown = failure, depth = 0; cause instanceof Error && depth < 8; cause = cause.cause, depth++) {
+  if (!isError(failure)) return failure;
+  for (let cause: unknown = failure, depth = 0; isError(cause) && depth < 8; cause = cause.cause, depth++) {
     const message = readerMessages.get(cause);
     if (message !== undefined) failure.message = failure.message.replace(cause.message, () => message);
   }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Socket } from "node:net";
 
 /** The fields of a `pg` client that show where it connects. A mock may lack any of them. */
@@ -34,7 +34,7 @@ export function destinationOf(
   const code = [pool.connect, client.connect, client.query].map(String);
   try {
     const text = JSON.stringify([server, login.user, login.database, login.options, code]);
-    return createHash("sha256").update(text).digest("hex");
+    return hash("sha256", text);
   } catch {
     // The application's TLS options may hold values that `JSON.stringify` throws on.
     return undefined;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { createHash, randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { onMoving } from "../../base/change_advice.ts";
 import { LinkedController } from "../../base/abort.ts";
 import type { Link, Owner } from "../connection/link.ts";
@@ -25,17 +25,17 @@ const S3_WARNINGS = {
  * unfit as a name. It may be too long, contain `..`, be a folder of another key, or differ from another only in case.
  */
 export function objectNameOf(key: string): string {
-  return `${key.replace(/[^A-Za-z\d-]/gu, "_").slice(0, 100)}.${createHash("sha256").update(key).digest("hex")}`;
+  return `${key.replace(/[^A-Za-z\d-]/gu, "_").slice(0, 100)}.${hash("sha256", key)}`;
 }
 
 /** Returns the calls of a connection. All connections to a store share one `probe`, its test of conditional writes. */
 export function objectLink(bucket: Bucket, probe: ConditionProbe, { closed, warn }: Owner): Link {
-  const run = <Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
+  const run = async <Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
     if (bucket.isBusy()) warn(S3_WARNINGS.busy);
-    // Give each call its own signal. The SDK adds a listener for each request, and Node warns if a signal has more than
+    // Give each call its own signal. The SDK adds a listener for each request, and Bun warns if a signal has more than
     // ten.
-    const own = new LinkedController(signal, closed);
-    return call(own.signal).finally(() => own.release());
+    using own = new LinkedController(signal, closed);
+    return await call(own.signal);
   };
   return {
     read: (key, signal) =>

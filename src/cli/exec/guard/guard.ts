@@ -17,7 +17,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { clearTimeout, setInterval, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { codeOf } from "../../../base/error_code.ts";
+import { codeOf, messageOf } from "../../../base/error_code.ts";
 import type { PreparedLeave } from "../../../ipc/prepared_leave.ts";
 import { CommandSignals } from "./command_signals.ts";
 import { COURIER, COURIER_VARIABLE, runCourier, startCourier } from "./courier.ts";
@@ -132,7 +132,7 @@ class Guard {
     const [program = "", ...args] = command;
     this.#token = token;
     const failed = (error: unknown): void => {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = messageOf(error);
       this.#say({ type: "failed", code: codeOf(error), message });
     };
     let child: ChildProcess;
