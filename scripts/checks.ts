@@ -8,13 +8,21 @@ import { type Job, runJobs } from "../support/harness/lanes.ts";
 import { capture, NPM_IMPORTS } from "../support/base/process.ts";
 import config from "../deno.json" with { type: "json" };
 import { packingDeno } from "../support/base/runtimes.ts";
-import { groupOf, testFiles } from "./test/groups.ts";
+import { groupOf, isIn, modulesIn, testFiles } from "./test/groups.ts";
 import { denoTest, runFiles } from "./test/run_files.ts";
 import { conclude, type Result } from "./test/tally.ts";
 import { runTestProcess } from "./test/test_process.ts";
 
-/** What the type checker reads. Of the tests, it reads only their support and those that test a type. */
-const TYPED = ["mod.ts", "src", "scripts", "support", "tests/wire/fields_test.ts"];
+/** It is checked apart, because it brings the DOM's types, which would hide a mistake in any other code. */
+const PAGE = "src/ui/page";
+/** What else the type checker reads. Of the tests, it reads only those that test a type. */
+const TYPED = [
+  "mod.ts",
+  ...modulesIn("src").filter((path) => !isIn(path, PAGE)),
+  "scripts",
+  "support",
+  "tests/wire/fields_test.ts",
+];
 
 /** A Deno command that passes or fails as a whole. */
 function deno(name: string, ...args: string[]): Job<Result> {
@@ -30,6 +38,7 @@ function deno(name: string, ...args: string[]): Job<Result> {
 
 const COMMANDS = [
   deno("types", "check", "--quiet", NPM_IMPORTS, ...TYPED),
+  deno("the page's types", "check", "--quiet", NPM_IMPORTS, PAGE),
   deno("tidy", "task", "tidy"),
   deno("publish dry run", "publish", "--dry-run", "--allow-dirty", "--quiet"),
   deno("format", "fmt", "--check"),

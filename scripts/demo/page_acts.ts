@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { MemberAction } from "../../src/ui/page/roster.ts";
+import type { MemberAction } from "../../src/ui/page/change.ts";
 import type { ProcessCluster } from "../../support/harness/process_cluster.ts";
 import type { MemberProcess } from "../../support/harness/member_process.ts";
 import { LACKS } from "../../support/harness/system.ts";

@@ -43,6 +43,16 @@ export function handOverTimesOf({ timeout, patience, jobPatience }: HandOverOpti
   };
 }
 
+/** Returns how long a hand-over waits for requests, in ms. Without work to abort after them, they get its time. */
+export function requestTimeOf({ finishTime, patience }: HandOverTimes, isWorkNext: boolean): number {
+  return isWorkNext ? finishTime : patience;
+}
+
+/** Returns the longest time of a hand-over, in ms. `waitsTwice` says that requests or a job's run finish first. */
+export function longestHandOverOf({ finishTime, patience }: HandOverTimes, waitsTwice: boolean): number {
+  return (waitsTwice ? finishTime : 0) + patience;
+}
+
 /**
  * Returns how long a request waits for a leader by default, in ms. That outlasts both waits, because `patience` exceeds
  * `finishTime` by less than `holdMargin`. Under the defaults, it stays below the 10 s after which Bun drops a connection.
@@ -56,6 +66,6 @@ export function defaultHoldOf({ finishTime }: HandOverTimes, settle: number): nu
  * share of its own: it takes that of the last write, which is quick while the store answers.
  */
 export function timeToClose(options: HandOverOptions, setUp: keyof typeof TIMEOUTS_TO_LEAVE): number {
-  const { jobPatience = 0, timeout } = options;
-  return Math.ceil(jobPatience + handOverTimesOf(options).patience + TIMEOUTS_TO_LEAVE[setUp] * timeout);
+  const handOver = longestHandOverOf(handOverTimesOf(options), options.jobPatience !== undefined);
+  return Math.ceil(handOver + TIMEOUTS_TO_LEAVE[setUp] * options.timeout);
 }

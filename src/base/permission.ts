@@ -23,7 +23,7 @@ export interface Permission {
  * when the operation is tried.
  */
 export function isGranted(permission: Permission): boolean {
-  return !IS_DENO || Reflect.get(globalThis, "Deno").permissions.querySync(permission).state === "granted";
+  return !IS_DENO || Object(globalThis).Deno.permissions.querySync(permission).state === "granted";
 }
 
 /** Returns what `find` returns, or undefined if it throws or the permission is not granted. */

@@ -11,7 +11,7 @@ import { isAdmitted, markAdmitted } from "./lead_of.ts";
 import { ROUTE } from "./options.ts";
 import { NO_SHARD } from "./refusals.ts";
 import type { Route } from "./route.ts";
-import { routerOf } from "./router.ts";
+import { type Router, routerOf } from "./router.ts";
 import { followBody } from "./streamed_body.ts";
 
 /** Wraps a handler. `routeOf` returns each request's route, or undefined for a 404. */
@@ -27,8 +27,15 @@ export function routedHandler<Given extends Request, Rest extends unknown[]>(
       const guards = isGuarded(admitted, method);
       const handle = (): Response | Promise<Response> => handler(request, ...rest);
       const result = guards ? unlessLate(handle, route, admitted, method) : handle();
-      if (isWrite(method)) return endAfterBody(result, route, admitted, guards);
-      endAfter(result, admitted);
+      const end = (): void => admitted.end();
+      if (isWrite(method)) {
+        const followed = followWrite(result, route, admitted, guards);
+        followed.catch(end);
+        return followed;
+      }
+      // The result of a read is not wrapped, because a promise slows a server down.
+      if (isPromise(result)) Promise.resolve(result).then(end, end);
+      else end();
       return result;
     } catch (error) {
       admitted.end();
@@ -73,8 +80,7 @@ function unlessLate(
   admitted: AdmittedRequest,
   method: string,
 ): Response | Promise<Response> {
-  const refuse = (err?: unknown): Response =>
-    responseOf(routerOf(route.scope).refuse({ reason: "late", err }, route.name), method);
+  const refuse = (err?: unknown): Response => responseOf(refuseLate(route, err), method);
   const check = (response: Response): Response => {
     // Bun's handlers return nothing after an upgrade to a WebSocket.
     if (!isWithheld(admitted, response?.status)) return response;
@@ -94,32 +100,23 @@ function unlessLate(
   }
 }
 
-/** Ends the request once its handler has finished. The result is not wrapped, because a promise slows a server down. */
-function endAfter(result: Response | Promise<Response>, admitted: AdmittedRequest): void {
-  if (!isPromise(result)) return admitted.end();
-  const end = (): void => admitted.end();
-  Promise.resolve(result).then(end, end);
-}
-
 /** Ends a write once its response is complete. If it is guarded, the body breaks off at its first late part. */
-async function endAfterBody(
+async function followWrite(
   result: Response | Promise<Response>,
   route: Route,
   admitted: AdmittedRequest,
   guards: boolean,
 ): Promise<Response> {
-  try {
-    const response = await result;
-    return await followBody(response, {
-      check(): void {
-        if (!guards || !isWithheld(admitted, response.status)) return;
-        throw new Error(routerOf(route.scope).refuse({ reason: "late" }, route.name).body);
-      },
-      onEnd: () => admitted.end(),
-      patience: route.scope.times.patience,
-    });
-  } catch (error) {
-    admitted.end();
-    throw error;
-  }
+  const response = await result;
+  return await followBody(response, {
+    check(): void {
+      if (guards && isWithheld(admitted, response.status)) throw new Error(refuseLate(route).body);
+    },
+    onEnd: () => admitted.end(),
+    patience: route.scope.times.patience,
+  });
+}
+
+function refuseLate({ scope, name }: Route, err?: unknown): ReturnType<Router["refuse"]> {
+  return routerOf(scope).refuse({ reason: "late", err }, name);
 }

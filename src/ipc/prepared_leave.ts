@@ -11,16 +11,3 @@ export type PreparedLeave = readonly { readonly address: string; readonly base64
 
 /** Receives new datagrams at least once an interval, because peers would reject old ones as replays. */
 export type LeaveListener = (leave: PreparedLeave) => void;
-
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
-const LEAVE_LISTENER = Symbol.for("@polis/democracy/prepared-leave");
-
-/** Returns options for a member that prepares its leave for `listener`. */
-export function withLeaveListener<Given extends object>(options: Given, listener: LeaveListener | undefined): Given {
-  return { ...options, [LEAVE_LISTENER]: listener };
-}
-
-/** Returns the listener that {@linkcode withLeaveListener} put into the options, if any. */
-export function leaveListenerOf(options: object): LeaveListener | undefined {
-  return Reflect.get(options, LEAVE_LISTENER);
-}

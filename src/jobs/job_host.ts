@@ -17,7 +17,7 @@ import type { LocalMember } from "../host/local_member.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
 import type { StoreUser } from "../contracts/store_calls.ts";
 import { memberOf } from "../host/door.ts";
-import type { Platform } from "../host/platform.ts";
+import type { Platform } from "../options/test_platform.ts";
 import type { Roster } from "../host/roster.ts";
 import type { Witness } from "../contracts/witness.ts";
 import type { Log } from "../base/log/events.ts";
@@ -127,17 +127,16 @@ export function usedJobHostOf(democracy: unknown): JobHost | undefined {
 }
 
 function hostFor(member: LocalMember): JobHost {
-  const { settings, over, loop, named, roster, witness, platform } = member;
-  const waits = member.onItsClock(member.waits);
+  const { settings, over, loop, named, roster, witness, platform, waits, isFake } = member;
   const { formerLock } = traitsOf(witness);
   const hasRecordLeases = formerLock === undefined;
   const store = witness?.jobs ?? witness;
   return {
     settings,
-    settle: waits.settle,
+    settle: member.handle.settle,
     waits: USUAL_WAITS,
     roster,
-    isFake: platform?.isFake === true,
+    isFake,
     standIn: platform?.standIn,
     hasRecordLeases,
     clock: loop.clock,

@@ -6,19 +6,13 @@
 
 import { Buffer } from "node:buffer";
 import type { IncomingMessage } from "node:http";
+import { boundedText } from "../base/bounded_body.ts";
 
 const LINE_FEED = 10;
 
 /** Reads the whole body. Rejects if it exceeds `limit` bytes or is truncated. */
-export async function textOf(response: IncomingMessage, limit: number): Promise<string> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of response as AsyncIterable<Uint8Array>) {
-    length += chunk.length;
-    if (length > limit) throw tooLong(limit);
-    chunks.push(Buffer.from(chunk));
-  }
-  return Buffer.concat(chunks).toString("utf8");
+export function textOf(response: IncomingMessage, limit: number): Promise<string> {
+  return boundedText(response, limit, tooLong);
 }
 
 /** Yields the body's lines as they arrive. Rejects if a line exceeds `limit` bytes. */

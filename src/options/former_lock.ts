@@ -11,9 +11,7 @@ import { JOIN } from "../base/checks.ts";
 import { BOUNDS } from "../base/limits.ts";
 import type { Witness } from "../contracts/witness.ts";
 import { type FormerLockTraits, traitsOf, withTraits } from "../contracts/store_traits.ts";
-
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
-const NEEDS_LOCK = Symbol.for("@polis/democracy/former-lock");
+import { hiddenOptionsOf, withHidden } from "./hidden_options.ts";
 
 /**
  * Marks options and their witness as using a former lock. Both get a mark, because an application may keep the options
@@ -24,13 +22,13 @@ export function withFormerLock<Given extends { readonly witness: Witness }>(
   formerLock: FormerLockTraits,
 ): Given {
   withTraits(options.witness, { formerLock });
-  return { ...options, [NEEDS_LOCK]: true };
+  return withHidden(options, { needsFormerLock: true });
 }
 
 /** Throws if the witness that holds the former lock was replaced, or if `fencing` would write to that lock. */
 export function checkFormerLock(given: Readonly<Record<string, unknown>>): void {
   const { formerLock } = traitsOf(given.witness);
-  if (formerLock === undefined && NEEDS_LOCK in given) {
+  if (formerLock === undefined && hiddenOptionsOf(given).needsFormerLock) {
     throw new TypeError('Cannot join: "witness" must be that of kubernetes(), because only it holds the former lock');
   }
   formerLock?.checkFencing(given.fencing);

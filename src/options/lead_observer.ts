@@ -33,16 +33,3 @@ export interface LeadObserver {
 
 /** Creates the observer of a member that has yet to join. */
 export type ObserveLead = (member: ObservedMember) => LeadObserver;
-
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
-const LEAD_OBSERVER = Symbol.for("@polis/democracy/lead-observer");
-
-/** Returns an object to spread into a member's options. The member then creates its observer with `observe`. */
-export function observedBy(observe: ObserveLead): object {
-  return { [LEAD_OBSERVER]: observe };
-}
-
-/** Returns what {@linkcode observedBy} put into the options, if anything. */
-export function observeLeadOf(options: object): ObserveLead | undefined {
-  return Reflect.get(options, LEAD_OBSERVER);
-}

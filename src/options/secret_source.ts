@@ -20,18 +20,3 @@ export interface SecretSource {
   readonly secret: string | readonly (string | null)[];
   follow(follower: SecretFollower): void;
 }
-
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
-const SECRET_SOURCE = Symbol.for("@polis/democracy/secret-source");
-
-/** Returns the options for a member that follows `source`. */
-export function secretFrom(source: SecretSource): Pick<SecretSource, "secret"> {
-  const options = { secret: source.secret, [SECRET_SOURCE]: source };
-  return options;
-}
-
-/** Returns the source that {@linkcode secretFrom} put into the options, unless their `secret` was overridden. */
-export function secretSourceOf(options: { readonly secret?: unknown }): SecretSource | undefined {
-  const source: SecretSource | undefined = Reflect.get(options, SECRET_SOURCE);
-  return source?.secret === options.secret ? source : undefined;
-}

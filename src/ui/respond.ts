@@ -27,23 +27,15 @@ const HEADERS = {
 } as const;
 
 /**
- * Serves a file by its name relative to the page's path. The empty name is the page itself. Returns undefined for
- * unknown files.
+ * Serves the file that a request names as `?part=NAME`. The empty name is the page itself. Returns undefined for unknown
+ * files.
  */
 export function pageResponse(name: string, mode: PageMode): Response | undefined {
-  return assetResponse(name, (html) => html.replace('data-mode="member"', `data-mode="${mode}"`));
-}
-
-/** Like {@linkcode pageResponse}, for a page that asks for its files and data in the query, as `?part=NAME`. */
-export function mountedResponse(name: string, mode: PageMode): Response | undefined {
-  return assetResponse(
-    name,
-    (html) =>
-      html.replace('data-mode="member"', `data-mode="${mode}" data-mounted`).replace(
-        / (href|src)="(?!#)/gu,
-        ' $1="?part=',
-      ),
-  );
+  const file = name === "" ? "page.html" : name;
+  const asset = Object.hasOwn(ASSETS, file) ? ASSETS[file] : undefined;
+  if (asset === undefined) return undefined;
+  const body = file === "page.html" ? asset.body.replace('data-mode="member"', `data-mode="${mode}"`) : asset.body;
+  return new Response(body, { headers: { ...HEADERS, "content-type": asset.type } });
 }
 
 /** Serves the jobs that the query selects with `find` and `offset`. */
@@ -57,12 +49,4 @@ export async function jobsResponse(board: Board, query: URLSearchParams, hasActi
 export function textResponse(status: number, text: string, more: Readonly<Record<string, string>> = {}): Response {
   const headers = { ...HEADERS, "cache-control": "no-store", "content-type": "text/plain; charset=utf-8", ...more };
   return new Response(`${text}\n`, { status, headers });
-}
-
-function assetResponse(name: string, adapt: (html: string) => string): Response | undefined {
-  const file = name === "" ? "page.html" : name;
-  const asset = Object.hasOwn(ASSETS, file) ? ASSETS[file] : undefined;
-  if (asset === undefined) return undefined;
-  const body = file === "page.html" ? adapt(asset.body) : asset.body;
-  return new Response(body, { headers: { ...HEADERS, "content-type": asset.type } });
 }

@@ -27,12 +27,12 @@ export type Answer = (name: string, request: Request) => Response | undefined | 
 export function servePage(mode: PageMode, port: number, answer: Answer): PageServer {
   let host = "";
   const respond = async (request: Request): Promise<Response> => {
-    const { pathname } = new URL(request.url);
+    const { searchParams } = new URL(request.url);
     const origin = request.headers.get("origin");
     if (request.headers.get("host") !== host || (origin !== null && origin !== `http://${host}`)) {
       return new Response("Forbidden host or origin\n", { status: 403 });
     }
-    const name = pathname.slice(1);
+    const name = searchParams.get("part") ?? "";
     const page = request.method === "GET" ? pageResponse(name, mode) : undefined;
     return page ?? await answer(name, request) ?? new Response("Not found\n", { status: 404 });
   };

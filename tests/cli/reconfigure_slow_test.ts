@@ -23,7 +23,7 @@ Deno.test("a sidecar without --source is reconfigured while it runs", async (t) 
     await t.step("its endpoints and its page show the metadata", async () => {
       assertEquals((await get("/members"))[0].metadata, { zone: "west" });
       assertEquals((await get("/state")).leader.metadata, { zone: "west" });
-      const { body } = await fetch(`${served()}/ui/changes`, { signal: AbortSignal.timeout(20_000) });
+      const { body } = await fetch(`${served()}/ui/?part=changes`, { signal: AbortSignal.timeout(20_000) });
       let changes = "";
       for await (const chunk of body!.pipeThrough(new TextDecoderStream())) {
         changes += chunk;

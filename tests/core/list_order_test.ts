@@ -1,7 +1,7 @@
 /** Tests that a member learns each election's leader although election list pages are lost, duplicated or reordered. */
 
 import { assertEquals } from "@std/assert";
-import { namedLeaderOf } from "../../src/core/step.ts";
+import { leaderOf } from "../../src/core/step.ts";
 import type { MemberConfig } from "../../src/core/input.ts";
 import { messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
@@ -12,7 +12,7 @@ function listener(config: Partial<MemberConfig> = { eligible: false }) {
   /** The peer says that it leads an election in that term. */
   const tell = (since: number, through: number, election: string, term: number) =>
     solo.packet(peer, { kind: "list", since, through, key: peer.id, entries: [{ election, stands: true, term }] });
-  const tokens = (...elections: string[]) => elections.map((name) => namedLeaderOf(solo.state, name)?.token);
+  const tokens = (...elections: string[]) => elections.map((name) => leaderOf(solo.state, name)?.token);
   return { solo, tell, tokens };
 }
 
@@ -49,9 +49,9 @@ Deno.test(`with quorum "none", a leader gives way when the election list of a he
   const { solo, tell } = listener({ quorum: "none" });
   solo.input({ kind: "enter", election: "a", byWeight: true, rebalances: false });
   solo.advance(TIMEOUT);
-  assertEquals(namedLeaderOf(solo.state, "a")?.id, "m1");
+  assertEquals(leaderOf(solo.state, "a")?.id, "m1");
   tell(0, 1, "a", 10);
-  assertEquals(namedLeaderOf(solo.state, "a")?.id, "m2");
+  assertEquals(leaderOf(solo.state, "a")?.id, "m2");
 });
 
 Deno.test("a member announces a change of its election list without being asked", () => {

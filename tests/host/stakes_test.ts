@@ -3,13 +3,12 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { HandOverError } from "../../mod.ts";
 import { STAKE } from "../../src/core/message/stake.ts";
-import { withStake } from "../../src/host/fixed_stake.ts";
 import { leaderMiddleware } from "../../src/http/mod.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { PrometheusText } from "../../src/metrics/prometheus.ts";
-import { observedBy } from "../../src/options/lead_observer.ts";
 import { Sidecar } from "../../src/sidecar/sidecar.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { withHidden } from "../../src/options/hidden_options.ts";
 
 const nothing = () => {};
 const aborted = ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve));
@@ -174,13 +173,13 @@ Deno.test("a member that only enters a job's election leaves it to those that ru
 });
 
 /** The options of the leader and of the lightest member, what the latter does, and whether it gets the lead. */
-const service = observedBy(() => ({ review: nothing, stop: nothing }));
+const service = withHidden({}, { observeLead: () => ({ review: nothing, stop: nothing }) });
 const STARTS = {
   "leaderService takes the lead from nothing": [{}, service, nothing, true],
   "a loop takes the lead from leaderService": [service, {}, loop, true],
-  "nothing takes the lead from exec --election": [withStake({}, STAKE.otherWork), {}, nothing, true],
-  "a loop leaves the lead to exec": [withStake({}, STAKE.work), {}, loop, false],
-  "the loop by which join serves HTTP takes no lead": [{}, withStake({}, STAKE.nothing), loop, false],
+  "nothing takes the lead from exec --election": [withHidden({}, { stake: STAKE.otherWork }), {}, nothing, true],
+  "a loop leaves the lead to exec": [withHidden({}, { stake: STAKE.work }), {}, loop, false],
+  "the loop by which join serves HTTP takes no lead": [{}, withHidden({}, { stake: STAKE.nothing }), loop, false],
 };
 for (const [what, [leaders, lightest, program, moves]] of Object.entries(STARTS)) {
   Deno.test(what, async () => {

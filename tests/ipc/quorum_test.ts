@@ -47,7 +47,7 @@ Deno.test("a long list of silent voters is truncated, and those without an addre
   const voters = Array.from({ length: 14 }, (_, index) => ({ source: `10.0.0.${index}:1`, state: "silent" as const }));
   assertMatch(
     reasonOf(report(voters, { needed: 9, size: 17 }), NOW),
-    /10\.0\.0\.9:1 \(for 5 s\), and 4 more; not known yet: the addresses of 3\. /,
+    /10\.0\.0\.9:1 \(for 5 s\) and 4 more; not known yet: the addresses of 3\. /,
   );
 });
 

@@ -1,10 +1,10 @@
 /** How a call of `runOnce` treats pauses and the operators' commands, on a stub of its job. */
 
 import { assertEquals } from "@std/assert";
-import { COMMAND_POLL } from "../../src/jobs/member/command_watch.ts";
 import { MISSED_AFTER } from "../../src/jobs/records/record.ts";
 import { Once } from "../../src/jobs/runs/once.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+import { COMMAND_POLL } from "../../src/jobs/rules/command_times.ts";
 
 const TIMEOUT = 1000;
 const LATENCY = 100;

@@ -5,9 +5,9 @@ import { readClusterOptions } from "../../src/cli/witness/cluster_options.ts";
 import { UsageError } from "../../src/cli/errors/usage_error.ts";
 import { TOKEN } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
-import { observeLeadOf } from "../../src/options/lead_observer.ts";
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { until } from "../../support/harness/waiting.ts";
+import { hiddenOptionsOf } from "../../src/options/hidden_options.ts";
 import { FakeApiServer, statusOf } from "./fake/api_server.ts";
 import { SERVICE, SLICE, SteppedRoute } from "./stepped_route.ts";
 import { QUICK, quiet, STEADY } from "../../support/harness/members.ts";
@@ -242,17 +242,22 @@ Deno.test("a bad name for the leader's Service is refused", () => {
   }
   assertThrows(() => inPod("app"), TypeError, "another Service than the members'");
   assertThrows(() => inPod("old", { formerLock: "endpoints/shop/old" }), TypeError, "name of the former lock");
-  for (const formerLock of ["lease/old", "endpoints/other/old"]) assert(observeLeadOf(inPod("old", { formerLock })));
-  assertEquals(observeLeadOf(inPod(false, { environment: { ...POD, DEMOCRACY_LEADER_SERVICE: "leader" } })), undefined);
+  for (const formerLock of ["lease/old", "endpoints/other/old"]) {
+    assert(hiddenOptionsOf(inPod("old", { formerLock })).observeLead);
+  }
+  assertEquals(
+    hiddenOptionsOf(inPod(false, { environment: { ...POD, DEMOCRACY_LEADER_SERVICE: "leader" } })).observeLead,
+    undefined,
+  );
 });
 
 Deno.test("--leader-service reaches the member, in a pod and for the default election only", async () => {
   const environment = { ...POD, KUBERNETES_SERVICE_HOST: "127.0.0.1", KUBERNETES_SERVICE_PORT: "1" };
   const values = { service: "app", witness: true, leaderService: "leader" };
-  assert(observeLeadOf((await readClusterOptions(values, environment)).options));
+  assert(hiddenOptionsOf((await readClusterOptions(values, environment)).options).observeLead);
   const inherited = { ...environment, DEMOCRACY_LEADER_SERVICE: "leader" };
   assertEquals(
-    observeLeadOf((await readClusterOptions({ ...values, leaderService: "" }, inherited)).options),
+    hiddenOptionsOf((await readClusterOptions({ ...values, leaderService: "" }, inherited)).options).observeLead,
     undefined,
   );
   await assertRejects(() => readClusterOptions({ leaderService: "leader" }, environment), UsageError, "needs a pod");

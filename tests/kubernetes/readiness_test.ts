@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { podLeaderService } from "../../src/kubernetes/leader_service/choice.ts";
 import { OwnReadiness } from "../../src/kubernetes/leader_service/readiness.ts";
-import { observeLeadOf } from "../../src/options/lead_observer.ts";
+import { hiddenOptionsOf } from "../../src/options/hidden_options.ts";
 
 const listOf = (serving, ...terminating) => ({
   serving: new Map(Object.entries(serving)),
@@ -44,7 +44,12 @@ Deno.test("a member hears the lists of its Service until it stops, and is not re
   const given = { leaderService: "leader", server: "https://127.0.0.1:1", serviceAccount: "none", environment: {} };
   const options = podLeaderService(given, {}, { pod: { name: "app-0", namespace: "shop" }, service: "app", listeners });
   const token = () => (seen.push("reviewed"), null);
-  const observer = observeLeadOf(options)({ timeout: 1000, log() {}, token, setObstacle: (has) => seen.push(has) });
+  const observer = hiddenOptionsOf(options).observeLead({
+    timeout: 1000,
+    log() {},
+    token,
+    setObstacle: (has) => seen.push(has),
+  });
   const tell = (list) => {
     for (const listener of listeners) listener(list, "own");
     observer.review();

@@ -117,7 +117,7 @@ for (const [name, [flags, path]] of Object.entries(WATCHERS)) {
     await a.event("elected");
     assert((await a.json(path)).leading);
     for (const each of ["/", "/members", "/metrics", "/elections", "/ui/"]) await a.text(each);
-    for (const each of flags[0] === "--ui" ? ["/sse", "/ui/changes"] : []) await a.follow(each);
+    for (const each of flags[0] === "--ui" ? ["/sse", "/ui/?part=changes"] : []) await a.follow(each);
     assertEquals((await scene.commands.run("status", a.url)).code, 0);
     const { stderr } = a.command;
     await Promise.all([a.json("/resign", POST), a.event("resigned")]);

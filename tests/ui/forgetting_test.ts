@@ -61,7 +61,7 @@ Deno.test("a member's page forgets the names of elections that have ended, and r
   const look = async (names, token) => {
     now += 1000;
     democracy.elections = () => Object.fromEntries(names.map((name) => [name, { id: "peer", token }]));
-    return (await storyFrom(page.respond("changes", "visitor"))).changes.filter(({ kind }) => kind === "election");
+    return (await storyFrom(page.changes("visitor"))).changes.filter(({ kind }) => kind === "election");
   };
   const names = range(MAX_ENDED.elections + 1).map((index) => `import-${index}`);
   try {

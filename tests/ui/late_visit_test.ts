@@ -42,7 +42,7 @@ class MemberWithPage {
   }
 
   async visit() {
-    const story = await storyFrom(this.page.respond("changes", "visitor"));
+    const story = await storyFrom(this.page.changes("visitor"));
     const [trace, now] = [traceOf(story), story.now];
     const { title, detail } = headlineOf(trace.sceneAt(now), "simulated");
     return { trace, headline: `${title} ${detail}`, led: beliefSpans(trace.tracks.get("self")!, now) };
@@ -126,7 +126,7 @@ Deno.test("an election is not dated by the visit", async () => {
 Deno.test("an open page hears from a member at which nothing changes", async () => {
   await using stage = new MemberWithPage();
   await stage.member.ready;
-  const reader = stage.page.respond("changes", "visitor")!.body!.getReader();
+  const reader = stage.page.changes("visitor").body!.getReader();
   await reader.read();
   await stage.idle();
   const { value } = await reader.read();

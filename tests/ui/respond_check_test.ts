@@ -24,7 +24,9 @@ Deno.test("page: it is served with its mode, and a policy that lets nothing in f
 
 Deno.test("page: it requests no missing or external files", async () => {
   const html = await pageResponse("", "member")?.text() ?? "";
-  const asked = [...html.matchAll(/(?:src|href)="([^"#]+)"/g)].map(([, path]) => path ?? "");
+  const asked = [...html.matchAll(/(?:src|href)="([^"#]+)"/g)].map(([, url]) =>
+    new URLSearchParams(url).get("part") ?? url
+  );
   assert(asked.includes("start.js"));
   assertEquals(ASSETS["start.js"]!.body.match(/^import /gm), null);
   assertEquals(asked.filter((path) => pageResponse(path, "member") === undefined), []);
@@ -52,10 +54,10 @@ Deno.test("page server: answers this machine's browser, and no page that another
     return response.status;
   };
   assertEquals(await statusOf(""), 200);
-  assertEquals(await statusOf("story"), 200);
-  assertEquals(await statusOf("elsewhere"), 404);
-  assertEquals(await statusOf("story", { headers: { origin: "http://evil.example" } }), 403);
-  assertEquals(await statusOf("story", { headers: { origin: new URL(server.url).origin } }), 200);
+  assertEquals(await statusOf("?part=story"), 200);
+  assertEquals(await statusOf("?part=elsewhere"), 404);
+  assertEquals(await statusOf("?part=story", { headers: { origin: "http://evil.example" } }), 403);
+  assertEquals(await statusOf("?part=story", { headers: { origin: new URL(server.url).origin } }), 200);
   const rebound = await Deno.connect({ hostname: "127.0.0.1", port: Number(new URL(server.url).port) });
   await rebound.write(new TextEncoder().encode("GET / HTTP/1.1\r\nhost: evil.example\r\nconnection: close\r\n\r\n"));
   const answer = new Uint8Array(12);

@@ -4,7 +4,7 @@ import type { AliveRumor, Message, Status } from "../../src/core/message/message
 import { DROP_TEXTS, OTHER_KEY } from "../../src/worker/diagnostics/drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
 import { mismatchText, noticeText, refusalText } from "../../src/worker/diagnostics/mismatches.ts";
-import { type DropReason, SUSPICIOUS } from "../../src/ipc/counters.ts";
+import { DROP_REASONS, type DropReason } from "../../src/ipc/counters.ts";
 import { ROOT } from "../../support/base/process.ts";
 
 const HINTED = (Object.keys(DROP_TEXTS) as DropReason[]).filter(hasHint);
@@ -55,8 +55,9 @@ Deno.test("every other hint names where the datagram came from", () => {
 Deno.test("the documented alert covers every reason that is an attack or a mistake, and each with a hint", async () => {
   const rules = await Deno.readTextFile(`${ROOT}/scripts/operations/democracy.rules.yaml`);
   const [, reasons = ""] = /alert: DemocracyForgedDatagrams[^]*?democracy_reason=~"([^"]+)"/u.exec(rules) ?? [];
-  assertEquals(new Set(reasons.split("|")), new Set(SUSPICIOUS));
-  for (const reason of HINTED) assert(SUSPICIOUS.includes(reason), `the alert should cover ${reason}`);
+  const suspicious = Object.keys(DROP_REASONS).filter((reason) => DROP_REASONS[reason] === "suspicious");
+  assertEquals(new Set(reasons.split("|")), new Set(suspicious));
+  for (const reason of HINTED) assert(suspicious.includes(reason), `the alert should cover ${reason}`);
 });
 
 Deno.test("a mismatch names the other member, the side that differs, and the values of both", () => {

@@ -8,6 +8,7 @@
  */
 
 import { LIMITS } from "../limits.ts";
+import { Recent } from "../recent.ts";
 import type { Log } from "./events.ts";
 
 /** When a limiter allows a warning. */
@@ -37,7 +38,7 @@ interface Problem {
  */
 export class WarningLimiter {
   readonly #rules: WarningRules;
-  readonly #problems = new Map<string, Problem>();
+  readonly #problems = new Recent<Problem>(LIMITS.recentProblems);
 
   constructor(rules: WarningRules) {
     this.#rules = rules;
@@ -54,7 +55,7 @@ export class WarningLimiter {
   allows(now: number, key = "", onOver?: () => void): boolean {
     const { quietPeriod, restartsOnRepeat, mostAtOnce = Infinity, takeFromBudget } = this.#rules;
     const problems = this.#problems;
-    const known = problems.get(key);
+    const known = problems.peek(key);
     if (known !== undefined && now - known.quietSince < quietPeriod) {
       if (restartsOnRepeat) known.quietSince = now;
       return false;
@@ -62,13 +63,12 @@ export class WarningLimiter {
     if (problems.size >= mostAtOnce) this.expire(now);
     if (problems.size >= mostAtOnce || takeFromBudget?.(now) === false) return false;
     problems.set(key, { quietSince: now, onOver });
-    if (problems.size > LIMITS.recentProblems) problems.delete(problems.keys().next().value!);
     return true;
   }
 
   /** Forgets the keys whose quiet period has ended, and calls the `onOver` of each. */
   expire(now: number): void {
-    for (const [key, { quietSince, onOver }] of this.#problems) {
+    for (const [key, { quietSince, onOver }] of this.#problems.entries()) {
       if (now - quietSince < this.#rules.quietPeriod) continue;
       this.#problems.delete(key);
       onOver?.();

@@ -239,7 +239,7 @@ function witnessOf(
  * Validates the voter count. A subset of voters is chosen by pod ordinal. Deployment pods have no ordinals and would
  * crash-loop.
  */
-function votersOf(given: unknown, replicas: number, workload: string): number | undefined {
+function votersOf(given: number | undefined, replicas: number, workload: string): number | undefined {
   const voters = given === undefined ? undefined : wholeNumber("voters", given, replicas);
   if (workload !== "deployment" || voters === replicas || (voters === undefined && replicas <= ALL_VOTE)) return voters;
   throw new UsageError(
@@ -273,10 +273,9 @@ function paceOf({ interval, timeout }: ManifestValues): Pick<ManifestOptions, "i
 }
 
 /** Refuses less time than a member needs whose work ends within one `timeout`. */
-function shutdownTimeOf({ shutdownTime, timeout: given, witness }: ManifestValues): number | undefined {
+function shutdownTimeOf({ shutdownTime: time, timeout: given, witness }: ManifestValues): number | undefined {
   const timeout = ms("timeout", given) ?? DEFAULTS.timeout;
   const least = timeToClose({ timeout, patience: timeout }, witness ? "witness" : "fixedVoters");
-  const time = shutdownTime as number | undefined;
   if (time === undefined || (time >= least && time <= MAX_SHUTDOWN_TIME)) return time;
   throw new UsageError(
     `--shutdown-time must be from ${least / 1000}s to 24h, got ${time / 1000}s. A member needs at least ` +

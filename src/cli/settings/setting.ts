@@ -29,25 +29,34 @@ export interface Setting<Name extends string = string> {
 }
 
 /** The values of `format` for a member. */
-export const EVENT_FORMATS = ["text", "json"];
+export const EVENT_FORMATS = ["text", "json"] as const;
 /** The values of `format` for `manifests`. */
-export const MANIFEST_FORMATS = ["yaml", "kustomize"];
+export const MANIFEST_FORMATS = ["yaml", "kustomize"] as const;
 
 /** The names in a list of settings. */
 export type NameIn<List extends readonly Setting[]> = List[number]["name"];
 
-/** The values of a command's settings. Reading a name that the list lacks does not compile. */
-export type ValuesOf<List extends readonly Setting[]> = { readonly [Name in NameIn<List>]?: unknown };
+/** The value of a setting: one of its choices, or the result of its `parse`, or else a text. */
+type ValueOf<Each> = Each extends { readonly choices: readonly (infer Choice)[] } ? Choice
+  : Each extends { parse(...args: never[]): infer Value } ? Value
+  : string;
 
-/** Returns the list, with its names in its type. The compiler can then refuse code that reads any other name. */
-export function listOf<const List extends readonly Setting[]>(list: List): readonly Setting<NameIn<List>>[] {
+/** The values of a command's settings. Reading a name that the list lacks does not compile. */
+export type ValuesOf<List extends readonly Setting[]> = {
+  readonly [Name in NameIn<List>]?: ValueOf<Extract<List[number], { name: Name }>>;
+};
+
+/** Returns the list, with each setting in its type. The compiler then knows the names, and the type of each value. */
+export function listOf<const List extends readonly Setting[]>(list: List): readonly List[number][] {
   return list;
 }
 
 /** Returns the settings with these names, in the order of the list. */
-export function only<Name extends string, Wanted extends Name>(
-  list: readonly Setting<Name>[],
+export function only<Each extends Setting, Wanted extends Each["name"]>(
+  list: readonly Each[],
   ...names: readonly Wanted[]
-): readonly Setting<Wanted>[] {
-  return list.filter((setting): setting is Setting<Wanted> => names.some((name) => name === setting.name));
+): readonly Extract<Each, { name: Wanted }>[] {
+  return list.filter((setting): setting is Extract<Each, { name: Wanted }> =>
+    names.some((name) => name === setting.name)
+  );
 }

@@ -23,8 +23,8 @@ export interface HttpServer {
 }
 
 /** Binds the address, given as `--http` takes it. */
-export async function openHttpServer(http: unknown): Promise<HttpServer> {
-  const address = parseHttpAddress(String(http));
+export async function openHttpServer(http: string): Promise<HttpServer> {
+  const address = parseHttpAddress(http);
   const { createApp, listen, Sidecar } = await import("../../sidecar/mod.ts");
   let answer: Answer = () => new Response("starting\n", { status: 503 });
   const listening: Listening = await listen((request, client) => answer(request, client), address);
@@ -37,15 +37,15 @@ export async function openHttpServer(http: unknown): Promise<HttpServer> {
         democracy,
         cluster,
         timeout,
-        elections: Array.isArray(elections) ? elections : [],
+        elections: elections ?? [],
         waits,
       });
       endings.push(() => sidecar.stop());
-      const page = ui === true ? await openPage({ democracy, cluster, timeout }) : undefined;
+      const page = ui === true ? (await import("./page_routes.ts")).pageRoutes(democracy) : undefined;
       if (page !== undefined) endings.push(page.stop);
       const app = createApp(sidecar, {
-        hosts: [address.host, ...Array.isArray(httpHosts) ? httpHosts : []].filter((host) => !canonicalHost(host)),
-        ...(typeof resignToken === "string" && resignToken !== "" ? { resignToken } : {}),
+        hosts: [address.host, ...httpHosts ?? []].filter((host) => !canonicalHost(host)),
+        ...(resignToken ? { resignToken } : {}),
         ...(page === undefined ? {} : { extend: page.mount }),
       });
       answer = (request, client) => app.fetch(request, { client });
@@ -57,13 +57,4 @@ export async function openHttpServer(http: unknown): Promise<HttpServer> {
       return listening.close();
     },
   };
-}
-
-async function openPage(options: Pick<Member, "democracy" | "cluster" | "timeout">) {
-  const { Board } = await import("../../ui/board.ts");
-  const { MemberPage } = await import("../../ui/member_page.ts");
-  const { mountPage } = await import("../../ui/mount.ts");
-  const board = new Board(options.democracy);
-  const page = new MemberPage(options);
-  return { mount: (app: Parameters<typeof mountPage>[0]) => mountPage(app, page, board), stop: () => page.stop() };
 }

@@ -7,7 +7,6 @@
 import { DEFAULTS } from "../../base/limits.ts";
 import type { Discovery } from "../../discovery/discovery.ts";
 import { formatFormerLock, formerLockIn } from "../../kubernetes/former_lock/choice.ts";
-import type { LeaseChoice } from "../../kubernetes/witness_choice.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
 import { HAS_COMMENT, hasComment } from "../../base/typed_text.ts";
@@ -102,7 +101,7 @@ export function isPodsVoters({ service, voters }: Values): boolean {
  */
 function formerLockOf({ formerLock, ttl, electionNamespace }: Values): string | undefined {
   if (formerLock === undefined) return undefined;
-  const defaults = { duration: ttl as number | undefined, namespace: electionNamespace as string | undefined };
+  const defaults = { duration: ttl, namespace: electionNamespace };
   return formatFormerLock(formerLockIn(formerLock, "--former-lock", defaults));
 }
 
@@ -112,7 +111,7 @@ async function readPod(values: Values, environment: Environment): Promise<Cluste
   const { service, port, discovery, clusterSize, quorum, lease, outage, adaptiveOutage, patient } = values;
   // If the witness is a store, ask `kubernetes()` for a Lease as the witness anyway, so that it demands no cluster
   // size. `readClusterOptions` then replaces that Lease with the store.
-  const witness = isStore(values.witness) || (values.witness ?? false) as LeaseChoice;
+  const witness = isStore(values.witness) || (values.witness ?? false);
   const set = {
     DEMOCRACY_SERVICE: service,
     DEMOCRACY_PORT: port,
@@ -132,7 +131,7 @@ async function readPod(values: Values, environment: Environment): Promise<Cluste
   // These two variables come only from the settings, never from the inherited environment. A command that does not
   // join, such as `status`, has neither setting, and must not renew the former lock.
   variables.DEMOCRACY_FORMER_LOCK = formerLockOf(values);
-  variables.DEMOCRACY_LEADER_SERVICE = values.leaderService as string | undefined;
+  variables.DEMOCRACY_LEADER_SERVICE = values.leaderService;
   const pod = service === undefined
     ? {}
     : kubernetes({ environment: variables, witness, ...(quorum === "none" ? { quorum } : {}) });

@@ -46,12 +46,12 @@ export async function openStore(
 ): Promise<OpenStore> {
   if (choice.kind === "local") return openLocal(choice, values, flag);
   const options = readStoreOptions({
-    proofs: values.witnessProofs as boolean | undefined,
-    directory: values.witnessDirectory as string | undefined,
+    proofs: values.witnessProofs,
+    directory: values.witnessDirectory,
   });
   const table = STORE_KINDS[choice.kind].readTable?.({
-    schema: values.witnessSchema as string | undefined,
-    table: values.witnessTable as string | undefined,
+    schema: values.witnessSchema,
+    table: values.witnessTable,
   });
   STORE_KINDS[choice.kind].checkTable?.(choice, table ?? {});
   const connect = await commandDriver(choice.kind);
@@ -78,7 +78,7 @@ function openLocal(
     );
   }
   const witness = localWitness({
-    directory: witnessDirectory as string | undefined,
+    directory: witnessDirectory,
     isOutlived: IS_OUTLIVED,
     directoryLabel: "--witness-directory",
   });

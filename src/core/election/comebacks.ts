@@ -23,8 +23,16 @@ const MAX_WAIT_TIMEOUTS = 64;
 /** Timeouts for which a new member keeps its leads although discovery does not list it. The list may just be late. */
 const TIME_TO_LIST = 10;
 
-/** Returns the time from which this member hands over a lead that it yields to the peer. */
-export function handsOverFrom(self: ElectionState, { comebacks }: Participation, { aliveSince }: Peer): number {
+/**
+ * Returns the time from which this member hands over a lead that it yields to the peer. An unlisted leader's work runs,
+ * so it also waits for `provenAt`, when the peer will have proved its health.
+ */
+export function handsOverFrom(
+  self: ElectionState,
+  { comebacks }: Participation,
+  { aliveSince }: Peer,
+  provenAt: number,
+): number {
   const { lease, membership, context: { config: { timeout } } } = self;
   const { count = 0, wonAt = -Infinity } = comebacks ?? {};
   if (!membership.listing.isUnlisted) {
@@ -32,7 +40,7 @@ export function handsOverFrom(self: ElectionState, { comebacks }: Participation,
     return Math.max(aliveSince + timeout, wonAt + Math.min(4 ** count, MAX_WAIT_TIMEOUTS) * timeout);
   }
   if (membership.voterList.isStale) return Infinity;
-  return Math.max(lease.startedAt + TIME_TO_LIST * timeout, wonAt + 4 ** count * timeout);
+  return Math.max(provenAt, lease.startedAt + TIME_TO_LIST * timeout, wonAt + 4 ** count * timeout);
 }
 
 /** Notes that this member hands over to the member with the id `to`, which goes before it. */

@@ -38,7 +38,8 @@ export function noteBlocked(self: ElectionState, blocked: Blocked, isBlocked: bo
   const { now, config } = self.context;
   const since = blocked.since ?? now;
   blocked.since = isBlocked ? since : undefined;
-  if (!isBlocked && now - since >= config.timeout) endBackoffs(self, blocked.participations);
+  if (isBlocked) blocked.lastAt = now;
+  else if (now - since >= config.timeout) endBackoffs(self, blocked.participations);
 }
 
 /** Lets this member stand in these elections again. */

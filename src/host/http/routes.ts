@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { HandOverTimes } from "../../base/hand_over_times.ts";
+import { type HandOverTimes, requestTimeOf } from "../../base/hand_over_times.ts";
 import type { Log } from "../../base/log/events.ts";
 import type { LeaderInfo, ResignReason } from "../../core/effect.ts";
 import type { FenceHolder, Identity } from "../work/holder.ts";
@@ -124,8 +124,7 @@ export class Routes {
   /** Returns the running requests, which a hand-over lets finish, or undefined if there are none. */
   unfinished(): Unfinished | undefined {
     if (!this.isRunning) return undefined;
-    const { finishTime, patience } = this.#handle.times;
-    const ms = this.#handle.work.maySave ? finishTime : patience;
+    const ms = requestTimeOf(this.#handle.times, this.#handle.work.maySave);
     return { ms, requests: this.#gate!.finishedOrAborted(), onExpiry: () => this.#warnOfSlowRequest(ms) };
   }
 

@@ -10,6 +10,7 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import type { Priority } from "../../contracts/store_calls.ts";
+import { Recent } from "../../base/recent.ts";
 import type { JobHost } from "../job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { keepingCancel, withCancel } from "./cancel.ts";
@@ -45,7 +46,7 @@ export class RecordStore {
   readonly #name: string;
   readonly #key: string;
   /** The texts of the unused claims, each with the record to put back if a read finds that claim. */
-  readonly #unused = new Map<string, JobRecord>();
+  readonly #unused = new Recent<JobRecord>(UNUSED_CLAIMS);
   /** The latest record that this member has seen, and the latest one without a run in progress. */
   #latest: JobRecord | undefined;
   #settled: JobRecord | undefined;
@@ -78,7 +79,7 @@ export class RecordStore {
       let version = this.#note(await this.#client.get(this.#key, { signal, health: this.#health }));
       version.readAt = Math.max(version.readAt, sentAt);
       for (let repair; (repair = this.#repairOf(version)) !== undefined;) {
-        const isLoss = !this.#unused.has(version.text!);
+        const isLoss = this.#unused.peek(version.text!) === undefined;
         const base = version;
         const next = formatJob(repair);
         version = await this.#put(base, next, { signal, health: this.#health });
@@ -137,7 +138,6 @@ export class RecordStore {
   /** Takes back a claim under which no work has begun. A read that finds it restores `base`. */
   withdraw(base: Version, claim: JobRecord): void {
     this.#unused.set(formatJob(claim), base.record ?? NO_RUN);
-    if (this.#unused.size > UNUSED_CLAIMS) this.#unused.delete(this.#unused.keys().next().value!);
     this.#latest = base.record;
     this.#needsRead = true;
   }
@@ -212,7 +212,8 @@ export class RecordStore {
 
   /** Returns what should be stored instead of this version, if anything. */
   #repairOf({ text, record }: Version): JobRecord | undefined {
-    if (text !== undefined && this.#unused.has(text)) return this.#unused.get(text);
+    const replaced = text === undefined ? undefined : this.#unused.peek(text);
+    if (replaced !== undefined) return replaced;
     // A stored text is compared with the last record without a run in progress. A remembered claim may have been
     // withdrawn since, so its absence does not show that the store has gone back.
     const remembered = text === undefined ? this.#latest : this.#settled;

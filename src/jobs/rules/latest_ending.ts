@@ -10,9 +10,7 @@ import { isRunning, type JobRecord } from "../records/record.ts";
 import type { JobStatus } from "../status.ts";
 import type { Firings } from "./firings.ts";
 import { hasUnlistedAfter, isListed } from "./undone.ts";
-
-/** How long a schedule may take to go on after a cancel, in ms. By default, every member has read a command by then. */
-const RECOVERY = 35_000;
+import { COMMANDS_STALE } from "./command_times.ts";
 
 /** Returns the status's `latestEnding`. */
 export function latestEnding(
@@ -55,6 +53,7 @@ export function excusedUntil(
   if (last?.isCancelled && last.outcome === "running") return 0;
   const endedAt = last?.isCancelled ? last.lostAt ?? last.startedAt + (last.duration ?? 0) : 0;
   // An operator's clock may be far ahead.
-  if ([cancelledAt, endedAt].some((time) => Math.abs(now - time) < RECOVERY)) return now;
+  // A schedule may take this long to go on after a cancel, because every member must first read the command.
+  if ([cancelledAt, endedAt].some((time) => Math.abs(now - time) < COMMANDS_STALE)) return now;
   return needsEachFiring ? 0 : endedAt;
 }

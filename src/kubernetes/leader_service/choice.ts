@@ -5,7 +5,8 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import { observedBy } from "../../options/lead_observer.ts";
+import type { ObserveLead } from "../../options/lead_observer.ts";
+import { withHidden } from "../../options/hidden_options.ts";
 import { ApiClient, type ApiOptions } from "../api_client.ts";
 import { type Environment, isName, type PodIdentity, textOf } from "../environment.ts";
 import { formerLockIn } from "../former_lock/choice.ts";
@@ -48,7 +49,7 @@ export function podLeaderService(given: Given, variables: Environment, { pod, se
   }
   const client = new ApiClient(given);
   const endpoint = { ...pod, uid: textOf(variables, "POD_UID"), node: textOf(variables, "NODE_NAME") };
-  return observedBy((member) => {
+  const observeLead: ObserveLead = (member) => {
     const route = new LeaderRoute({ client, name, pod: endpoint }, member);
     const readiness = new OwnReadiness();
     const listener: ListListener = (found, source) => member.setObstacle(readiness.isLastResortIn(found, source));
@@ -60,7 +61,8 @@ export function podLeaderService(given: Given, variables: Environment, { pod, se
         route.stop();
       },
     };
-  });
+  };
+  return withHidden({}, { observeLead });
 }
 
 /**

@@ -6,8 +6,6 @@
  * @module
  */
 
-import { type Element, page } from "./dom.ts";
-
 /** The controls of the list of jobs. A browser may give the contents of a closed `details` a place, unseen. */
 const CONTROLS = "#jobs summary, #jobs button:not(details:not([open]) *)";
 /** How often the controls are measured, in ms. */
@@ -26,14 +24,14 @@ interface Point {
 
 /** A control as it was seen. `x` and `y` are its top left corner. */
 interface Sight extends Point {
-  readonly element: Element;
+  readonly element: HTMLElement;
   readonly label: string | null;
   readonly width: number;
   readonly height: number;
 }
 
 export class Aim {
-  #sights = new Map<Element, Sight>();
+  #sights = new Map<HTMLElement, Sight>();
   #scroll: Point = { x: 0, y: 0 };
   /** What has lately moved, vanished or changed its label, each until its monotonic time in ms. */
   #former: (Sight & { readonly until: number })[] = [];
@@ -44,23 +42,23 @@ export class Aim {
 
   /** Starts watching the page. */
   constructor() {
-    setInterval(() => page().hidden || this.#look(), LOOK_PERIOD);
-    page().addEventListener("scroll", () => this.#look());
-    for (const type of ["pointermove", "pointerdown"]) {
-      page().addEventListener(type, (event) => this.#point(pointOf(event)));
+    setInterval(() => document.hidden || this.#look(), LOOK_PERIOD);
+    document.addEventListener("scroll", () => this.#look());
+    for (const type of ["pointermove", "pointerdown"] as const) {
+      document.addEventListener(type, (event) => this.#point(pointOf(event)));
     }
-    page().addEventListener("focusin", ({ target }) => {
+    document.addEventListener("focusin", ({ target }) => {
       // A row that moves gets its focus back, which is no new aim.
-      if (target !== this.#focused?.element) this.#focused = sightOf(target as Element);
+      if (target !== this.#focused?.element) this.#focused = sightOf(target as HTMLElement);
     });
   }
 
   /** Whether this click on `button` would have done something else before a change that the user may have missed. */
-  mayHaveMissed(button: Element, click: Event): boolean {
+  mayHaveMissed(button: HTMLElement, click: MouseEvent): boolean {
     this.#look();
     const { label } = sightOf(button);
     // A click that a key or a screen reader has caused has no place.
-    const hasPlace = Number(Reflect.get(click, "detail")) > 0;
+    const hasPlace = click.detail > 0;
     const isHit = (sight: Sight): boolean => hasPlace ? contains(sight, pointOf(click)) : sight.element === button;
     return [...this.#former, hasPlace ? this.#pointedAt : this.#focused]
       .some((sight) => sight !== undefined && isHit(sight) && (sight.element !== button || sight.label !== label));
@@ -101,10 +99,12 @@ export class Aim {
   #look(reaction: number = REACTION.toSurprise): void {
     const now = performance.now();
     const before = [...this.#sights.values()];
-    const { scrollLeft: x, scrollTop: y } = page().documentElement;
+    const { scrollLeft: x, scrollTop: y } = document.documentElement;
     const scrolled = { x: x - this.#scroll.x, y: y - this.#scroll.y };
     this.#scroll = { x, y };
-    this.#sights = new Map([...page().querySelectorAll(CONTROLS)].map((element) => [element, sightOf(element)]));
+    this.#sights = new Map(
+      [...document.querySelectorAll<HTMLElement>(CONTROLS)].map((element) => [element, sightOf(element)]),
+    );
     this.#former = this.#former.filter(({ until }) => until > now);
     const isUnchanged = (sight: Sight): boolean => sight.width === 0 || isSame(sight, this.#sights.get(sight.element));
     // The browser scrolls too, to keep the view steady when something above it grows. So a scroll is the user's only
@@ -118,13 +118,13 @@ export class Aim {
   }
 }
 
-function sightOf(element: Element): Sight {
+function sightOf(element: HTMLElement): Sight {
   const { left: x, top: y, width, height } = element.getBoundingClientRect();
   return { element, label: element.getAttribute("aria-label"), x, y, width, height };
 }
 
-function pointOf(event: Event): Point {
-  return { x: Number(Reflect.get(event, "clientX")), y: Number(Reflect.get(event, "clientY")) };
+function pointOf(event: MouseEvent): Point {
+  return { x: event.clientX, y: event.clientY };
 }
 
 /** Allows a pixel on each side, because a click's place is rounded. */

@@ -1,84 +1,44 @@
+/// <reference lib="dom" />
+/// <reference lib="dom.iterable" />
+
 /**
- * The subset of the DOM that the page uses. It lets the library type-check without DOM types and lets the page's
- * modules load outside a browser.
+ * Helpers for the DOM. Its types come with this module, so code that the server shares must not import it.
  *
  * @module
  */
 
-export interface Element extends EventTarget {
-  textContent: string | null;
-  hidden: boolean;
-  value: string;
-  readonly style: { setProperty(name: string, value: string): void };
-  readonly dataset: Record<string, string | undefined>;
-  readonly clientWidth: number;
-  readonly scrollLeft: number;
-  readonly scrollTop: number;
-  readonly isConnected: boolean;
-  append(...nodes: readonly (Element | string)[]): void;
-  prepend(...nodes: readonly (Element | string)[]): void;
-  replaceChildren(...nodes: readonly (Element | string)[]): void;
-  insertBefore(child: Element, next: Element | null): void;
-  remove(): void;
-  focus(options: { readonly preventScroll: boolean }): void;
-  getAttribute(name: string): string | null;
-  setAttribute(name: string, value: string): void;
-  removeAttribute(name: string): void;
-  toggleAttribute(name: string): void;
-  getBoundingClientRect(): Readonly<Record<"left" | "top" | "width" | "height", number>>;
-  scrollIntoView(options?: { readonly block: "center" }): void;
-  matches(selector: string): boolean;
-  contains(other: Element | null): boolean;
-  closest(selector: string): Element | null;
-  readonly children: ArrayLike<Element>;
-  readonly lastElementChild: Element | null;
-  readonly childElementCount: number;
-}
-
-interface Document extends EventTarget {
-  readonly hidden: boolean;
-  readonly activeElement: Element | null;
-  readonly documentElement: Element;
-  title: string;
-  getElementById(id: string): Element | null;
-  querySelectorAll(selector: string): Iterable<Element>;
-  createElement(tag: string): Element;
-  createElementNS(namespace: string, tag: string): Element;
-}
-
-/** Returns the document, which exists only in a browser. */
-export function page(): Document {
-  return Reflect.get(globalThis, "document");
-}
-
 /** The element of the page with this id. */
-export function byId(id: string): Element {
-  const element = page().getElementById(id);
+export function byId<Found extends Element = HTMLElement>(id: string): Found {
+  const element = document.querySelector<Found>(`#${id}`);
   if (element === null) throw new Error(`The page has no #${id}`);
   return element;
 }
 
 /** Sets attributes and appends contents. Text is never parsed as HTML. */
-function fill(element: Element, attributes: Readonly<Record<string, string>>, contents: readonly (Element | string)[]) {
+function fill<Filled extends Element>(
+  element: Filled,
+  attributes: Readonly<Record<string, string>>,
+  contents: readonly (Element | string)[],
+): Filled {
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
   element.append(...contents);
   return element;
 }
 
-export function html(
-  tag: string,
+export function html<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
   attributes: Readonly<Record<string, string>> = {},
   ...contents: readonly (Element | string)[]
-): Element {
-  return fill(page().createElement(tag), attributes, contents);
+): HTMLElementTagNameMap[Tag] {
+  return fill(document.createElement(tag), attributes, contents);
 }
 
 export function svg(
   tag: string,
   attributes: Readonly<Record<string, string>> = {},
   ...contents: readonly (Element | string)[]
-): Element {
-  return fill(page().createElementNS("http://www.w3.org/2000/svg", tag), attributes, contents);
+): SVGElement {
+  return fill(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, contents);
 }
 
 /** Sets the text only if it changed, to avoid needless repaints and screen reader announcements. */
@@ -98,7 +58,7 @@ export function setAttribute(element: Element, name: string, value: string | und
  * below it. An element loses the focus when it is moved, so the focus is restored afterwards.
  */
 export function rearrange(parent: Element, children: readonly Element[]): void {
-  const focused = page().activeElement;
+  const focused = document.activeElement as HTMLElement | null;
   for (const [index, child] of children.entries()) {
     const present = parent.children[index];
     if (present !== child) parent.insertBefore(child, present ?? null);
@@ -110,12 +70,7 @@ export function rearrange(parent: Element, children: readonly Element[]): void {
 /** Whether the top of an element is between the window's top and bottom. */
 export function isInWindow(element: Element): boolean {
   const { top } = element.getBoundingClientRect();
-  return top >= 0 && top < Reflect.get(globalThis, "innerHeight");
-}
-
-/** Asks the user a question in the browser's `confirm` dialog, and returns whether they agreed. */
-export function isConfirmed(question: string): boolean {
-  return Reflect.get(globalThis, "confirm")(question);
+  return top >= 0 && top < innerHeight;
 }
 
 /**
@@ -123,9 +78,9 @@ export function isConfirmed(question: string): boolean {
  * `work` runs. The button is marked with `aria-disabled` meanwhile, because `disabled` would take the focus away from
  * it.
  */
-export function onPress(button: Element, work: (click: Event) => Promise<void>): void {
+export function onPress(button: HTMLElement, work: (click: MouseEvent) => Promise<void>): void {
   button.addEventListener("click", async (event) => {
-    const isRepeat = Number(Reflect.get(event, "detail")) > 1;
+    const isRepeat = event.detail > 1;
     if (isRepeat || button.getAttribute("aria-disabled") === "true") return;
     setAttribute(button, "aria-disabled", "true");
     await work(event);

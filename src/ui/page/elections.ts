@@ -48,8 +48,8 @@ export function sharesInWords(shares: ElectionsShown["shares"]): string {
 export class Elections {
   readonly #section = byId("elections");
   readonly #rows = byId("elections-rows");
-  readonly #filter = byId("elections-filter");
-  readonly #order = byId("elections-order");
+  readonly #filter = byId<HTMLInputElement>("elections-filter");
+  readonly #order = byId<HTMLSelectElement>("elections-order");
   #drawn = "";
   /** A reconnect brings another map, whose count of changes starts again. */
   #drawnFrom: ReadonlyMap<string, NamedLead> | undefined;

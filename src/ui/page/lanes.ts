@@ -4,7 +4,7 @@
  * @module
  */
 
-import { byId, type Element, html, setAttribute, setText, svg } from "./dom.ts";
+import { byId, html, setAttribute, setText, svg } from "./dom.ts";
 import { formatDuration } from "../../base/duration_text.ts";
 import {
   barsPath,
@@ -43,7 +43,7 @@ const LAYERS = [
   { name: "overlap", top: 2, height: 24 },
 ] as const;
 
-type Layers = Readonly<Record<typeof LAYERS[number]["name"], Element>>;
+type Layers = Readonly<Record<typeof LAYERS[number]["name"], SVGElement>>;
 
 /** Which part of the trace, the cluster's history, the timeline shows, and how. */
 export interface Shown {
@@ -90,9 +90,9 @@ export class Lanes {
 
   /** Sets the callback that receives the pointer's position on the timeline, from 0 to 1. */
   set onSeek(seek: (share: number) => void) {
-    const at = (event: Event): void => {
+    const at = (event: MouseEvent): void => {
       const { left, width } = this.#axis.getBoundingClientRect();
-      seek(Math.min(1, Math.max(0, (Number(Reflect.get(event, "clientX")) - left) / width)));
+      seek(Math.min(1, Math.max(0, (event.clientX - left) / width)));
     };
     let held = false;
     this.#root.addEventListener("pointerdown", (event) => {

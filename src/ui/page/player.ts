@@ -24,7 +24,7 @@ export class Player {
   at: number;
   readonly #span: Span;
   readonly #stops: readonly number[];
-  readonly #slider = byId("slider");
+  readonly #slider = byId<HTMLInputElement>("slider");
   readonly #play = byId("play");
   #playing = false;
   #frame = 0;
@@ -74,10 +74,9 @@ export class Player {
   }
 
   #next(onMove: () => void): void {
-    const request: (run: (time: number) => void) => void = Reflect.get(globalThis, "requestAnimationFrame");
-    request((time) => {
+    requestAnimationFrame((time) => {
       if (!this.#playing) return;
-      const speed = Number(byId("speed").value);
+      const speed = Number(byId<HTMLSelectElement>("speed").value);
       this.seek(advance(this.at, Math.max(0, time - this.#frame), speed, this.#span.to));
       this.#frame = time;
       if (this.at >= this.#span.to) this.#toggle(onMove);

@@ -6,23 +6,23 @@
 
 import type { Aim } from "./aim.ts";
 import type { Command } from "./command_words.ts";
-import { type Element, html, rearrange, setText } from "./dom.ts";
+import { html, rearrange, setText } from "./dom.ts";
 import { dateOf, givenUpTextOf } from "./job_words.ts";
 import type { FiringReport, JobReport } from "./overview.ts";
 
 /** Makes a button give the command that `commandOf` returns at the time of a press. */
-export type Bind = (button: Element, commandOf: () => Command | undefined) => void;
+export type Bind = (button: HTMLElement, commandOf: () => Command | undefined) => void;
 
 interface FiringLine {
-  readonly item: Element;
-  readonly text: Element;
-  readonly button: Element;
+  readonly item: HTMLElement;
+  readonly text: HTMLElement;
+  readonly button: HTMLElement;
 }
 
 export class RetryList {
   readonly #summary = html("summary", { class: "quiet" });
   readonly #list = html("ul", { class: "numbers" });
-  readonly element: Element = html("details", { class: "job-retries" }, this.#summary, this.#list);
+  readonly element: HTMLElement = html("details", { class: "job-retries" }, this.#summary, this.#list);
   readonly #bind: Bind;
   #lines = new Map<number, FiringLine>();
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { byId, type Element, setAttribute, setText, svg } from "./dom.ts";
+import { byId, setAttribute, setText, svg } from "./dom.ts";
 import { formatWeight, type Point, ringPoints, shorten, sizesByWeight } from "./layout.ts";
 import type { Scene, SceneMember } from "./trace.ts";
 import { announcementOf, badgeOf } from "./words.ts";
@@ -18,12 +18,12 @@ const MAX_LINKED_MEMBERS = 12;
 const MIN_PULSE_GAP = 1000;
 
 interface Figure {
-  readonly group: Element;
-  readonly halo: Element;
-  readonly disc: Element;
-  readonly lease: Element;
-  readonly weight: Element;
-  readonly name: Element;
+  readonly group: SVGElement;
+  readonly halo: SVGElement;
+  readonly disc: SVGElement;
+  readonly lease: SVGElement;
+  readonly weight: SVGElement;
+  readonly name: SVGElement;
   pulsed: number;
 }
 
@@ -119,7 +119,7 @@ function present(member: SceneMember | undefined): boolean {
 
 function makeFigure(id: string, weight: number, { x, y }: Point, size: number): Figure {
   const at = { cx: String(x), cy: String(y) };
-  const circle = (name: string, radius: number, more: Record<string, string> = {}): Element =>
+  const circle = (name: string, radius: number, more: Record<string, string> = {}): SVGElement =>
     svg("circle", { class: name, ...at, r: String(radius), ...more });
   const halo = svg("g", { class: "halo" }, circle("halo-rest", size));
   const disc = circle("disc", size);

@@ -4,13 +4,11 @@
  * @module
  */
 
-import { byId, type Element, html, setAttribute, setText } from "./dom.ts";
+import type { MemberAction } from "./change.ts";
+import { byId, html, setAttribute, setText } from "./dom.ts";
 import { formatWeight } from "./layout.ts";
 import type { Scene, SceneMember } from "./trace.ts";
 import { badgeOf } from "./words.ts";
-
-/** An action on a demo member. */
-export type MemberAction = "crash" | "start" | "block" | "hang" | "pause" | "resume" | "part" | "rejoin" | "resign";
 
 /** Called when a button is pressed. */
 export type Act = (id: string, action: MemberAction) => void;
@@ -62,10 +60,10 @@ const CONTROLS: readonly Control[] = [
 ];
 
 interface Card {
-  readonly item: Element;
-  readonly badge: Element;
-  readonly facts: Element;
-  readonly buttons: readonly Element[];
+  readonly item: HTMLElement;
+  readonly badge: HTMLElement;
+  readonly facts: HTMLElement;
+  readonly buttons: readonly HTMLElement[];
 }
 
 export class Roster {

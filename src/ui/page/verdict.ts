@@ -5,6 +5,7 @@
  */
 
 import { UNDECLARED_HINT } from "../../jobs/rules/attention.ts";
+import { shortList } from "../../base/short_list.ts";
 import type { Fault, Overview } from "./overview.ts";
 import type { Scene } from "./trace.ts";
 import { formatTime } from "./words.ts";
@@ -49,7 +50,7 @@ function amount(count: number, noun: string): string {
 
 /** Lists the first few of `count` jobs or elections. */
 function namesOf({ count, names }: { readonly count: number; readonly names: readonly string[] }): string {
-  return `${names.join(", ")}${count > names.length ? ` and ${count - names.length} more` : ""}`;
+  return shortList(names, names.length, String, count);
 }
 
 function clusterProblems({ scene, vacancy, isWitnessAway }: Findings): Problem[] {

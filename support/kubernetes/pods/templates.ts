@@ -5,7 +5,7 @@
  */
 
 import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
-import type { Values } from "../../../src/cli/settings/settings.ts";
+import type { ManifestValues } from "../../../src/cli/settings/manifest_settings.ts";
 import { manifests } from "../../../src/kubernetes/manifests/manifests.ts";
 import { podTemplate } from "../../../src/kubernetes/manifests/pod_template.ts";
 import type { Json } from "../admin_client.ts";
@@ -53,7 +53,7 @@ async function templateOf(site: Site, account: string, command: readonly string[
 export async function democracyPods(
   site: Site,
   { library }: Programs,
-  settings: Values,
+  settings: ManifestValues,
   more: Variables,
 ): Promise<Template> {
   const options = manifestOptions({ name: "app", image: "app", witness: true, allowNoSecret: true, ...settings });

@@ -12,7 +12,6 @@ export interface Core<MemberState> {
   createMember(config: MemberConfig, at: Instant): MemberState;
   step(state: MemberState, input: Input): readonly Effect[];
   wakeAt(state: MemberState): number;
-  leaderOf(state: MemberState): LeaderInfo | undefined;
+  leaderOf(state: MemberState, election?: string): LeaderInfo | undefined;
   whyNotSuccessor(state: MemberState, id: string, election?: string): string | undefined;
-  namedLeaderOf(state: MemberState, election: string): LeaderInfo | undefined;
 }

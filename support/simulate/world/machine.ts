@@ -210,7 +210,7 @@ export class Machine<MemberState> {
 
   /** Name and token of the leader of a named election that this member knows. */
   leaderIn(election: string): { id: string; token: number } | undefined {
-    return this.core.namedLeaderOf(this.#member(), election);
+    return this.core.leaderOf(this.#member(), election);
   }
 
   /** Returns the result of `isLeader()` at an instant. Always false while suspended. */

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { traitsOf } from "../../../src/contracts/store_traits.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
 import { resolveOptions } from "../../../src/options/options.ts";
-import { secretSourceOf } from "../../../src/options/secret_source.ts";
+import { hiddenOptionsOf } from "../../../src/options/hidden_options.ts";
 import { observed } from "./sample.mjs";
 
 const POD = {
@@ -37,7 +37,7 @@ Deno.test("a sampled pod follows its secret's file", async () => {
   try {
     await Deno.writeTextFile(file, crypto.randomUUID());
     const options = kubernetes({ witness: true, environment: { ...POD, DEMOCRACY_SECRET_FILE: file } });
-    assert(secretSourceOf(observed(options)) !== undefined, "the secret should have its source");
+    assert(hiddenOptionsOf(observed(options)).secretSource !== undefined, "the secret should have its source");
   } finally {
     await Deno.remove(file);
   }

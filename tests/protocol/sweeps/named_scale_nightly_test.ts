@@ -1,7 +1,7 @@
 /** Tests ten thousand elections over one membership of three. */
 
 import { assert, assertEquals } from "@std/assert";
-import { namedLeaderOf } from "../../../src/core/step.ts";
+import { leaderOf } from "../../../src/core/step.ts";
 import { Cluster } from "../../core/cluster.ts";
 import { Crowd } from "../../core/crowd.ts";
 import { INTERVAL, TIMEOUT } from "../../core/harness.ts";
@@ -57,7 +57,7 @@ Deno.test("a calm cluster of thirty fills a named election, spreads the news and
   cluster.command(21, entry);
   cluster.runUntil(() => cluster.leadersOf("job").length === 1, 3 * INTERVAL);
   const [first] = cluster.leadersOf("job");
-  const isKnown = (): boolean => cluster.configs.every((_, index) => namedLeaderOf(cluster.state(index + 1), "job"));
+  const isKnown = (): boolean => cluster.configs.every((_, index) => leaderOf(cluster.state(index + 1), "job"));
   cluster.runUntil(isKnown, 2 * size / 5 * INTERVAL);
   cluster.run(2 * TIMEOUT);
   cluster.command(first!, { kind: "resign", election: "job" });

@@ -53,7 +53,7 @@ export interface JobExecution extends JobCommandOptions {
 /** Validates a job before there is a member. Throws a TypeError or a RangeError. */
 export function planOf(values: ExecValues): JobPlan {
   const { job, schedule, timezone, catchUp, rerun, jitter, patience, timeLimit, retries, backoff } = values;
-  const retrying = { timeLimit, retries, backoff } as JobPlan["retrying"];
+  const retrying = { timeLimit, retries, backoff };
   readRetryOptions(retrying);
   readJitter(jitter);
   return {
@@ -61,7 +61,7 @@ export function planOf(values: ExecValues): JobPlan {
     pattern: schedule === undefined ? undefined : new Firings(schedule, timezone).pattern,
     patience: JOIN.number("patience", patience ?? DEFAULTS.jobPatience, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" }),
     retrying,
-    options: { timezone, catchUp, rerun, jitter } as JobPlan["options"],
+    options: { timezone, catchUp, rerun, jitter },
   };
 }
 

@@ -7,7 +7,8 @@
  * @module
  */
 
-import { observedBy, type ObservedMember, observeLeadOf } from "../../../options/lead_observer.ts";
+import type { ObservedMember, ObserveLead } from "../../../options/lead_observer.ts";
+import { hiddenOptionsOf, withHidden } from "../../../options/hidden_options.ts";
 
 /** Stands between one member and its lead observer, and can hold the observer's obstacle back. */
 export class LeadHold {
@@ -17,17 +18,17 @@ export class LeadHold {
 
   /** Returns the member's options with their observer, if there is one, behind this hold. */
   applyTo<Given extends object>(options: Given): Given {
-    const observe = observeLeadOf(options);
+    const observe = hiddenOptionsOf(options).observeLead;
     if (observe === undefined) return options;
     const setObstacle = (hasObstacle: boolean): void => {
       this.#hasObstacle = hasObstacle;
       this.#review();
     };
-    const observed = observedBy((member) => {
+    const observeLead: ObserveLead = (member) => {
       this.#member = member;
       return observe({ ...member, setObstacle });
-    });
-    return { ...options, ...observed };
+    };
+    return withHidden(options, { observeLead });
   }
 
   /** Holds the obstacle back until `run` has ended. Calls must not overlap. */

@@ -1,5 +1,5 @@
 /**
- * Challenges _stale leads_: those that a peer held when it fell out of touch (`reach.ts`). The peer's election list
+ * Challenges _stale leads_: those that a peer held when it fell out of touch (`../reach.ts`). The peer's election list
  * does not arrive, so only the voters know whether it still leads. This member finds out by standing in those
  * elections. The voters refuse if the peer still leads.
  *
@@ -13,7 +13,7 @@ import { isTrusted } from "../../membership/state.ts";
 import { nextRandom } from "../../util/random.ts";
 import { noteReleased } from "../announce/lists.ts";
 import type { ElectionState } from "../state.ts";
-import { isInTouch } from "./reach.ts";
+import { isInTouch } from "../reach.ts";
 import { standDespiteLeader } from "./standing.ts";
 import type { NamedParticipation } from "./state.ts";
 

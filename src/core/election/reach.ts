@@ -10,12 +10,12 @@
  * @module
  */
 
-import type { Peer } from "../../membership/peer.ts";
-import { isMeshed } from "../../membership/state.ts";
-import { STAKE } from "../../message/stake.ts";
-import { updateEntry } from "../announce/lists.ts";
-import { reachesQuorum } from "../standing.ts";
-import { type ElectionState, namedCandidacies } from "../state.ts";
+import type { Peer } from "../membership/peer.ts";
+import { isMeshed } from "../membership/state.ts";
+import { STAKE } from "../message/stake.ts";
+import { updateEntry } from "./announce/lists.ts";
+import { reachesQuorum } from "./standing.ts";
+import { type ElectionState, namedCandidacies } from "./state.ts";
 
 /** A peer is out of touch once it has not heard this member for this many timeouts. */
 export const OUT_OF_TOUCH = 3;
@@ -44,7 +44,7 @@ export function reviewReach(self: ElectionState): void {
   // If no member has a quorum, nobody leads and nobody counts as cut off. All then stay candidates, so that they agree
   // on where the shards belong when the quorum returns.
   const missesQuorum = now - (reach.missedSince ?? now) >= config.timeout;
-  reach.isLeftBehind = mayHide && missesQuorum && self.leader !== undefined && self.leader.boot !== config.boot;
+  self.isLeftBehind = mayHide && missesQuorum && self.leader !== undefined && self.leader.boot !== config.boot;
   const isCutOff = missesQuorum && leadOnlyPeers(self);
   if (isCutOff === reach.isCutOff) return;
   reach.isCutOff = isCutOff;
