@@ -13,7 +13,7 @@ import { capture, ROOT } from "../support/base/process.ts";
 import { withDnt } from "./npm/dnt.ts";
 import { readConfig } from "../support/base/config.ts";
 import { findRepository } from "./npm/manifest.ts";
-import { NPM } from "../support/base/runtimes.ts";
+import { NPM, packingDeno } from "../support/base/runtimes.ts";
 import { type Candidate, obstaclesOf, whyNotPackage } from "./release/checks.ts";
 import { stageJsr } from "./release/jsr.ts";
 import { type Publication, publish, type Run, type Upload } from "./release/publish.ts";
@@ -54,7 +54,7 @@ async function candidate(tag: string | undefined): Promise<Candidate> {
 
 async function publishStaged(publication: Publication): Promise<void> {
   using jsr = await stageJsr();
-  const paths = { npm: NPM, deno: Deno.execPath() };
+  const paths = { npm: NPM, deno: await packingDeno() };
   const options = {
     // CI hides newer versions from npm, but this must see the one that it has just published.
     npm: { cwd: ROOT, env: { npm_config_before: "" } },
@@ -76,7 +76,7 @@ async function release({ dryRun, publishes, tag, tarball: built }: Wanted): Prom
   if (wrong !== undefined) obstacles.push(wrong);
   // The dry run takes long, so it waits until nothing else is in the way. `publish` has its own.
   if (obstacles.length === 0 && !publishes) {
-    const published = await capture(Deno.execPath(), ["publish", "--dry-run", "--allow-dirty"]);
+    const published = await capture(await packingDeno(), ["publish", "--dry-run", "--allow-dirty"]);
     if (!published.ok) obstacles.push(`"deno publish --dry-run" failed:\n${published.stderr}`);
   }
   for (const obstacle of obstacles) console.error(`release: ${obstacle}`);

@@ -58,7 +58,7 @@ export async function fetchRuntime(name: Runtime["name"], version: string, outpu
 export const PINNED_DENO = "2.9.9";
 
 /**
- * Returns the program for `deno pack` and a dry run of `deno publish`, and installs it if need be. Deno
+ * Returns the program for `deno pack` and `deno publish`, and installs it if need be. Deno
  * 2.9.10 leaves those commands to a `jsr` program, and finds none on a machine that reaches only npm.
  */
 export async function packingDeno(): Promise<string> {
