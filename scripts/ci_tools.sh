@@ -21,7 +21,7 @@ declare -A debian=(
 # MariaDB installs itself as /usr/sbin/mysqld, so MySQL goes by a path that comes earlier.
 declare -A conda=(
   [nomad]=nomad=1.11.3 [actionlint]=actionlint=1.7.12 [mongod]=mongodb=8.3.7 [minio]=minio-server=2025.01.20
-  [/usr/local/bin/mysqld]=mysql-server=9.6.0 [kubectl]=kubernetes-client=1.34 [go]=go=1.26
+  [/usr/local/bin/mysqld]=mysql-server=9.6.0 [kubectl]=kubernetes-client=1.34 [go]=go=1.27
 )
 
 wanted=("$@")

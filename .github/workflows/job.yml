@@ -29,6 +29,11 @@ jobs:
         with:
           node-version: "26"
       - if: runner.os == 'Linux'
+        uses: actions/setup-go@v5
+        with:
+          go-version: "1.27"
+          cache: false
+      - if: runner.os == 'Linux'
         uses: mamba-org/setup-micromamba@v2
       - name: Unpin Deno and the packages
         if: inputs.newest

@@ -26,7 +26,7 @@ export function startMongodb(...flags: readonly string[]): Promise<Server> {
 
 /** Runs a command in the database `admin` of this very server. */
 export async function administer(server: Server, command: Record<string, unknown>): Promise<Record<string, unknown>> {
-  const { MongoClient } = await import("npm:mongodb@^7");
+  const { MongoClient } = await import("npm:mongodb@8");
   const client = new MongoClient(server.url, { directConnection: true, serverSelectionTimeoutMS: 5000 });
   try {
     return await client.db("admin").command(command);

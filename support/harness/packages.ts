@@ -10,14 +10,18 @@
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { readConfig } from "../base/config.ts";
 import { mustRun } from "../base/process.ts";
+import { rowOf } from "../base/versions.ts";
 
 /** The package's folder in a project. */
 export const PACKAGE = "node_modules/@polis/democracy";
 
-/** Splits `name`, `name@range` or `alias@npm:name@range` into the key and the value of a dependency. */
+/**
+ * Splits `name`, `name@range` or `alias@npm:name@range` into the key and the value of a dependency. A bare name means the
+ * latest release. Its range comes from the table, because for `*` Deno would take an older one that another package needs.
+ */
 function dependencyOf(specifier: string): [string, string] {
   const at = specifier.indexOf("@", 1);
-  return at < 0 ? [specifier, "*"] : [specifier.slice(0, at), specifier.slice(at + 1)];
+  return at < 0 ? [specifier, rowOf(specifier)?.[0] ?? "*"] : [specifier.slice(0, at), specifier.slice(at + 1)];
 }
 
 /** Links each package of `from` that `to` lacks. */

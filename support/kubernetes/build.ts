@@ -82,7 +82,7 @@ const RECIPES = {
     },
     main: COREDNS_MAIN,
   },
-  pause: { takes: "a few seconds", goMod: () => Promise.resolve(goMod("go 1.20", [])), main: PAUSE_MAIN },
+  pause: { takes: "a few seconds", goMod: () => Promise.resolve(goMod("go 1.27", [])), main: PAUSE_MAIN },
 } satisfies Record<string, Recipe>;
 
 /** A program that can be built here. */

@@ -2,7 +2,7 @@
 
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { assertEquals, assertMatch } from "@std/assert";
-import pg from "npm:pg@^8";
+import pg from "npm:pg@8";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Command } from "../../support/harness/command.ts";
 import { ROOT } from "../../support/base/process.ts";

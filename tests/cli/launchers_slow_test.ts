@@ -9,7 +9,7 @@ import { capture, LOOPBACK_ONLY, mustRun } from "../../support/base/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { skipIf } from "../tools.ts";
 
-const project = await install([["pm2@^7.0.4"]]);
+const project = await install([["pm2"]]);
 globalThis.addEventListener("unload", () => project[Symbol.dispose]());
 const { cwd } = project;
 const { bin } = JSON.parse(Deno.readTextFileSync(`${cwd}/${PACKAGE}/package.json`));

@@ -88,7 +88,7 @@ await serverTest(["redis"], "the documented rights suffice for a reader of Redis
   const [, rights] = /`(~democracy:.*?)`/u.exec((await readPages()).get("docs/who-leads.md"));
   await mustRun("redis-cli", `-p ${server.port} ACL SETUSER monitor on >secret ${rights} +select`.split(" "));
   await using _member = await leaderOn(
-    redis(`${server.url}/2`, { proofs: false, driver: await import("npm:ioredis@^5") }),
+    redis(`${server.url}/2`, { proofs: false, driver: await import("npm:ioredis@6") }),
   );
   await checkReads(`${server.url.replace("//", "//monitor:secret@")}/2`);
 });

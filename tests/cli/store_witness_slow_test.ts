@@ -12,14 +12,15 @@ import { kindOf } from "../../src/contracts/failure_kind.ts";
 import { listEntries } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
 import { STORES_SECTION } from "../../src/witness/proofs/store_attach.ts";
+import { latest, tested } from "../../support/base/versions.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands, eventOf, pageOf } from "./commands.ts";
 
 const PASSWORD = "hun@ter2/#?&%41+";
 const NEVER = new AbortController().signal;
 const DRIVERS = {
-  postgres: ["pg@^8", "postgres@^3", "postgres@^4"],
-  redis: ["ioredis@^5", "ioredis@^6", "redis@^4", "redis@^5", "redis@^6"],
+  postgres: tested("pg", "postgres"),
+  redis: tested("ioredis", "redis"),
 };
 
 async function startGuarded(kind: string): Promise<Server> {
@@ -73,7 +74,7 @@ async function throughRestarts(server: Server, drivers: readonly string[]): Prom
 async function inOneDatabase(server: Server): Promise<void> {
   await mustRun("psql", [urlOf(server), "--quiet", "-c", 'CREATE DATABASE "my shop"']);
   const base = urlOf(server).replace(/\/postgres$/u, "");
-  await using writer = await open("pg@^8", `${base}/my%20shop`);
+  await using writer = await open(latest("pg"), `${base}/my%20shop`);
   assert(await writer.swap("k", undefined, "text", NEVER));
   for (const rest of ["?dbname=my shop", "/postgres?database=my%20shop", "/my%20shop?schema=public&pgbouncer=true"]) {
     for (const driver of DRIVERS.postgres) {
@@ -162,7 +163,7 @@ async function inChosenTable(server: Server): Promise<void> {
   assertEquals((await commands.run("members", ...flags.with(1, reader), "--wait", "30s")).code, 0, commands.output);
   await member.kill();
   await psql(url, "TABLE shop.leaders");
-  await using witness = await open("pg@^8", url);
+  await using witness = await open(latest("pg"), url);
   await witness.read("billing", NEVER);
   await psql(url, "CREATE TABLE public.democracy_witness ()");
   assertEquals(kindOf(await assertRejects(() => witness.peek("billing", NEVER), Error, "both")), "split");

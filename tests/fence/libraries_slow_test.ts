@@ -1,5 +1,6 @@
 /** The fence with the current release of each library, in Node. */
 
+import { latest } from "../../support/base/versions.ts";
 import { Project } from "../package/recipes/project.ts";
 import { serverTest } from "../witness/support.ts";
 import { startMariadb } from "../../support/harness/mysql_servers.ts";
@@ -8,7 +9,7 @@ import { installLibraries } from "./libraries/project.ts";
 
 await serverTest(["postgres", "mariadb"], "the fence works with each library", async ({ step }) => {
   await using project = new Project();
-  await installLibraries(project, "7", ["drizzle-orm@0.45", "kysely@0.29", "typeorm@1"]);
+  await installLibraries(project, latest, ["drizzle-orm", "kysely", "typeorm"]);
   await step("on Postgres", async () => {
     await using server = await startPostgres({ settings: { fsync: "off" } });
     await project.node("rules.mjs", server.url);

@@ -17,7 +17,7 @@ const COMMANDS = {
 
 Deno.test("requests pass through a follower, and a late response is withheld", async (t) => {
   await using project = new Project();
-  await project.install(["express@^5", "hono@^5", "@hono/node-server@^2"]);
+  await project.install(["express", "hono", "@hono/node-server"]);
   for (const name of [...SCENES, "replicas.mjs"]) {
     project.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
   }

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { context, propagation, SpanStatusCode, trace } from "@opentelemetry/api";
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { NodeTracerProvider } from "npm:@opentelemetry/sdk-trace-node@^2";
+import { NodeTracerProvider } from "npm:@opentelemetry/sdk-trace-node@2";
 import { callOptionsOf } from "../../src/contracts/store_calls.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";

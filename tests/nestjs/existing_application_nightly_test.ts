@@ -10,8 +10,8 @@ import { missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { skipIf } from "../tools.ts";
 
 const PACKAGES = [
-  ...["common", "core", "platform-express", "typeorm"].map((name) => `@nestjs/${name}@12`),
-  ...["@sentry/nestjs@11", "typeorm@1", "pg@8", "reflect-metadata@^0.2", "rxjs@^7", "typescript@^7", "@types/node@^26"],
+  ...["common", "core", "platform-express", "typeorm"].map((name) => `@nestjs/${name}`),
+  ...["@sentry/nestjs", "typeorm", "pg", "reflect-metadata", "rxjs", "typescript", "@types/node"],
 ];
 
 /** Sentry's transport keeps the events in memory until it is flushed, or else for 200 ms. */

@@ -4,7 +4,6 @@ import { assert, assertEquals, assertGreater } from "@std/assert";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { build, stop } from "esbuild";
-import config from "../../deno.json" with { type: "json" };
 import { filesIn, isIn, PARTS, PLACES, testFiles } from "../../scripts/test/groups.ts";
 import { ROOT } from "../../support/base/process.ts";
 
@@ -74,16 +73,4 @@ Deno.test("each folder of the tests mirrors one of the source, or is a named gro
 
 Deno.test("programs start quietly, so Deno's download messages stay out of compared output", () => {
   assertEquals(matches(/(?<![\w.])"run",\s[^\]]*/gu).filter(({ text }) => !text.includes('"--quiet"')), []);
-});
-
-Deno.test("no import of an exact version takes the place of the pinned one", () => {
-  const imported = matches(/(?<=\b(?:from |import[ (])"npm:)[^"]+/gu).map(({ text }) => text);
-  const mapped = Object.values(config.imports).map((target) => target.replace(/^npm:\/?/u, ""));
-  const nameOf = (specifier) => specifier.slice(0, specifier.indexOf("@", 1));
-  const { exact = [], ranges } = Object.groupBy(
-    [...imported, ...mapped],
-    (specifier) => /.@\d+\.\d+\.\d+/u.test(specifier) ? "exact" : "ranges",
-  );
-  const shadowing = exact.filter((specifier) => ranges.some((range) => nameOf(range) === nameOf(specifier)));
-  assertEquals(shadowing, [], "load these with importOlder");
 });

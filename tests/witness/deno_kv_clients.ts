@@ -5,7 +5,7 @@
  * @module
  */
 
-import { openKv } from "npm:@deno/kv@^0.14";
+import { openKv } from "npm:@deno/kv@0.14";
 import { denoKv } from "../../src/witness/deno_kv.ts";
 
 denoKv(await openKv());

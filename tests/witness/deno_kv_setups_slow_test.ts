@@ -14,7 +14,7 @@ import { NEVER, serverTest } from "./support.ts";
 import { skipIf } from "../tools.ts";
 
 const PLAIN = { proofs: false };
-const INSTALLED = await installBundle("witness", ["@deno/kv@^0.14"]);
+const INSTALLED = await installBundle("witness", ["@deno/kv"]);
 const IN_DENO = [Deno.execPath(), "run", "-A", "--quiet", "--no-config", "--unstable-kv"];
 const IN_NODE = ["node"];
 

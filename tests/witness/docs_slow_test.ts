@@ -4,16 +4,17 @@ import { DURABLE_REDIS, startPostgres, startRedis } from "../../support/harness/
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
+import { tested } from "../../support/base/versions.ts";
 import { openPool } from "./postgres_clients.ts";
 import { serverTest } from "./support.ts";
 
 /** Runs an example, which must lead and then end by itself. It stays on loopback, out of the home, and is impatient. */
 async function assertLeads(example: string, env: Record<string, string>): Promise<void> {
-  const program = example.replace('"pg"', '"npm:pg@^8"')
+  const program = example.replace('"pg"', '"npm:pg@8"')
     .replace('cluster: "billing"', 'source: "127.0.0.1:0", patient: false, $&')
     .replace("postgres(pool", "$&, { proofs: false }")
-    .replace(/postgres\(process.env.DATABASE_URL(?=\))/u, '$&, { proofs: false, driver: await import("npm:pg@^8") }')
-    .replace("redis(process.env.REDIS_URL", '$&, { proofs: false, driver: await import("npm:ioredis@^6") }');
+    .replace(/postgres\(process.env.DATABASE_URL(?=\))/u, '$&, { proofs: false, driver: await import("npm:pg@8") }')
+    .replace("redis(process.env.REDIS_URL", '$&, { proofs: false, driver: await import("npm:ioredis@6") }');
   const { ok, stdout, stderr } = await capture(Deno.execPath(), ["eval", "--quiet", NPM_IMPORTS, program], {
     env,
     timeout: 60_000,
@@ -52,8 +53,8 @@ await serverTest(["postgres"], "docs/postgres.md: Knex's settings log in, whatev
     .replace(/import config .*/u, () => knexfile);
   const program = (await docBlock("js", 'import { Democracy } from "@polis/democracy";\nimport { postgres }'))
     .replace(/import \{ postgres \}.*/u, "").replace(/witness: postgres\(.*?\)/u, "witness");
-  for (const driver of ["npm:pg@^8", "npm:postgres@^3"]) {
-    const options = `{ proofs: false, driver: (await import("${driver}")).default }`;
+  for (const driver of tested("pg", "postgres")) {
+    const options = `{ proofs: false, driver: (await import("npm:${driver}")).default }`;
     await assertLeads(settings.replace("${database}`", `$&, ${options}`) + program, {});
   }
 });

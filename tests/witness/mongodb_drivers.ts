@@ -8,6 +8,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { administer, type ReplicaSet } from "../../support/harness/mongodb_servers.ts";
 import type { Server } from "../../support/harness/servers.ts";
+import { oldest, tested } from "../../support/base/versions.ts";
 import { mongoWitness } from "./mongodb_support.ts";
 import { eventually, NEVER } from "./support.ts";
 
@@ -16,14 +17,14 @@ function failOnce(server: Server, command: string, how: object): Promise<unknown
   return administer(server, { configureFailPoint: "failCommand", mode: { times: 1 }, data });
 }
 
-/** Runs a step for each version. */
-export async function checkDrivers(t: Deno.TestContext, set: ReplicaSet, versions: readonly string[]): Promise<void> {
+/** Runs a step for each version that this run tests. */
+export async function checkDrivers(t: Deno.TestContext, set: ReplicaSet): Promise<void> {
   const primary = await set.primary();
-  for (const version of versions) {
-    await t.step(`mongodb@${version} keeps the contract, and throws if an outcome is unknown`, async () => {
-      const driver = await import(`npm:mongodb@${version}`);
+  for (const version of tested("mongodb")) {
+    await t.step(`${version} keeps the contract, and throws if an outcome is unknown`, async () => {
+      const driver = await import(`npm:${version}`);
       // With `raw`, version 6.0 cannot connect at all.
-      const options = { raw: version !== "6.0.0", promoteValues: version === "6.0.0" };
+      const options = { raw: version !== oldest("mongodb"), promoteValues: version === oldest("mongodb") };
       // No server has this tag, and the witness needs only the primary.
       const reads = "readPreference=secondary&readPreferenceTags=nodeType:ANALYTICS&maxStalenessSeconds=120";
       const client = new driver.MongoClient(`${set.url}&w=0&${reads}`, options);

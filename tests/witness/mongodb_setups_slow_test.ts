@@ -5,6 +5,7 @@ import { capture, mustRun, NPM_IMPORTS } from "../../support/base/process.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
+import { tested } from "../../support/base/versions.ts";
 import { checkDrivers } from "./mongodb_drivers.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
@@ -22,10 +23,10 @@ await serverTest(["mongodb"], "mongodb: failures, load and a crash in a replica 
   await using set = await startReplicaSet(10_000);
   const primary = await set.primary();
 
-  await checkDrivers(t, set, ["^7"]);
+  await checkDrivers(t, set);
 
   await t.step("a transaction of Mongoose does not undo a swap", async () => {
-    const { default: mongoose } = await import("npm:mongoose@^9");
+    const { default: mongoose } = await import("npm:mongoose@9");
     mongoose.set("transactionAsyncLocalStorage", true);
     const connection = await mongoose.createConnection(set.url).asPromise();
     await using _closing = { [Symbol.asyncDispose]: () => connection.close() };
@@ -39,7 +40,7 @@ await serverTest(["mongodb"], "mongodb: failures, load and a crash in a replica 
   });
 
   await t.step("Mongoose's dbName and useDb() need the option, even while it connects", async () => {
-    const { default: mongoose } = await import("npm:mongoose@^9");
+    const { default: mongoose } = await import("npm:mongoose@9");
     const connection = mongoose.createConnection(set.url, { dbName: "staging" });
     await using _closing = { [Symbol.asyncDispose]: () => connection.close() };
     assertThrows(() => mongoWitness(connection), TypeError, 'Mongoose uses "staging"');
@@ -65,9 +66,8 @@ await serverTest(["mongodb"], "mongodb: failures, load and a crash in a replica 
   });
 
   await t.step("a client of any version lends only its settings", async () => {
-    // A range would take the oldest version if that were already loaded.
-    for (const version of ["^7", "^6", "6.0.0"]) {
-      const { MongoClient } = await import(`npm:mongodb@${version}`);
+    for (const version of tested("mongodb")) {
+      const { MongoClient } = await import(`npm:${version}`);
       const client = new MongoClient(set.url, { appName: `shop ${version}` });
       const witness = mongoWitness(client);
       using member = await join(witness);
@@ -119,7 +119,7 @@ await serverTest(["mongodb"], "mongodb: crashes and programs on a standalone ser
 
   await t.step("an idle client lets the process end, and a later call opens another", async () => {
     const program = `import { mongodb } from "@polis/democracy/witness";
-      const witness = mongodb(process.env.MONGODB_URI, { proofs: false, driver: await import("npm:mongodb@^7") });
+      const witness = mongodb(process.env.MONGODB_URI, { proofs: false, driver: await import("npm:mongodb@8") });
       const { signal } = new AbortController();
       await witness.swap("idle", undefined, "stored", signal);
       await new Promise((resolve) => setTimeout(resolve, 1000));
@@ -131,9 +131,9 @@ await serverTest(["mongodb"], "mongodb: crashes and programs on a standalone ser
     const byUrl = await docBlock("js", 'import { mongodb } from "@polis/democracy/witness";');
     const byClient = await docBlock("js", 'import { MongoClient } from "mongodb";');
     for (const example of [byUrl, byClient]) {
-      const program = example.replace('"mongodb"', '"npm:mongodb@^7"')
+      const program = example.replace('"mongodb"', '"npm:mongodb@8"')
         .replace('cluster: "billing"', 'source: "127.0.0.1:0", $&')
-        .replace(/witness: mongodb\([\w.]+/u, '$&, { proofs: false, driver: await import("npm:mongodb@^7") }');
+        .replace(/witness: mongodb\([\w.]+/u, '$&, { proofs: false, driver: await import("npm:mongodb@8") }');
       assertMatch(await outputOf(program, server.url), /Leading under token \d+/u);
     }
   });

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { MongoClient, type MongoClientOptions } from "npm:mongodb@^7";
+import { MongoClient, type MongoClientOptions } from "npm:mongodb@8";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { mongodb, type MongodbOptions } from "../../src/witness/mongodb.ts";
 

@@ -103,7 +103,7 @@ await serverTest(["redis"], "Redis moves while the replicas run, and a restart k
   });
   const untilPrints = (script, pattern) => eventually(async () => assertMatch(await run(script), pattern));
   const untilSwapped = () => untilPrints(docBlock("sh", 'redis-cli -u "$OLD_URL" ROLE'), /^slave\n.*\nmaster\n/su);
-  const driver = await import("npm:ioredis@^5");
+  const driver = await import("npm:ioredis@6");
   const opener = ({ url }) => () => redis(url, { proofs: false, driver });
   await assertMoves(opener(before), opener(after), async () => {
     await run(docBlock("sh", 'redis-cli -u "$NEW_URL" REPLICAOF'));

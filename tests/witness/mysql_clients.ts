@@ -6,8 +6,8 @@
 
 import type { MysqlClient } from "../../src/witness/mysql.ts";
 
-export const callbacks = (await import("npm:mysql2@^3")).default;
-export const promises = (await import("npm:mysql2@^3/promise")).default;
+export const callbacks = (await import("npm:mysql2@3")).default;
+export const promises = (await import("npm:mysql2@3/promise")).default;
 
 callbacks.createPool satisfies (url: string) => MysqlClient;
 callbacks.createConnection satisfies (url: string) => MysqlClient;

@@ -11,6 +11,8 @@ import { freePort, type Server } from "../../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
+import { tested } from "../../support/base/versions.ts";
+import { inFullRun } from "../../support/base/full_run.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { promises } from "./mysql_clients.ts";
 import { byUrl, openSql, outcomeAt, runTraps } from "./mysql_traps.ts";
@@ -59,7 +61,7 @@ await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", as
     await sql(`CREATE USER shop@'%'; ${await docBlock("sql", "CREATE TABLE IF NOT EXISTS app.democracy_witness")}`);
     const program = (await docBlock("js", 'import { mysql } from "@polis/democracy/witness";'))
       .replace('cluster: "billing"', 'source: "127.0.0.1:0", $&')
-      .replace("DATABASE_URL", '$&, { proofs: false, driver: await import("npm:mysql2@^3") }');
+      .replace("DATABASE_URL", '$&, { proofs: false, driver: await import("npm:mysql2@3") }');
     const options = { env: { DATABASE_URL: url }, timeout: 60_000 };
     const { ok, stdout, stderr } = await capture(Deno.execPath(), ["eval", "--quiet", NPM_IMPORTS, program], options);
     assert(ok, stderr);
@@ -74,7 +76,7 @@ await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", as
       assert(outcomes.every(Boolean));
     }
   });
-  for (const name of ["mysql2@3.2.0", "mysql2@3.6.5/promise", "mysql2@3.11.5", "mysql2@^3/promise"]) {
+  for (const name of tested("mysql2").flatMap((name) => [name, `${name}/promise`])) {
     await step(name, async () => {
       const driver = (await import(`npm:${name}`)).default;
       const address = url.replace("mariadb:", "mysql:");
@@ -173,8 +175,9 @@ await serverTest(["mariadb"], "mysql: no version of the driver skips the check o
   using folder = temporaryFolder();
   await using server = await startTlsMariadb(folder.cwd, "DNS:other.test");
   const url = server.url.replace("127.0.0.1", "localhost");
-  for (const version of ["2.3.3", "3.2.0", "3.6.5/promise", "3.11.5"]) {
-    const options = { proofs: false, driver: await import(`npm:mysql2@${version}`) };
+  // Version 2 is not supported, but must not connect to the wrong host either.
+  for (const version of [...tested("mysql2"), ...inFullRun("mysql2@2.3.3")]) {
+    const options = { proofs: false, driver: await import(`npm:${version}`) };
     const read = (query) => mysql(`${url}?ssl-ca=${folder.cwd}/server.crt&${query}`, options).read("k", NEVER);
     for (const query of ["ssl-mode=VERIFY_IDENTITY", "ssl=true", 'ssl={"verifyIdentity":true}']) {
       const { message } = await assertRejects(() => read(query), Error, undefined, version);

@@ -14,7 +14,7 @@ import {
   openClient,
   openPool,
   pg,
-  postgres3,
+  postgresJs,
   watching,
 } from "./postgres_clients.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
@@ -134,9 +134,9 @@ const CASES = {
     await start(url, "app");
     await using byUrl = openPool(`${url}?schema=preview`);
     await using byOption = openPool(url, { options: "-c search_path=preview" });
-    await using sql = ending(postgres3(`${url}?search_path=preview`));
+    await using sql = ending(postgresJs(`${url}?search_path=preview`));
     const urls = ["schema=preview", "options=-c%20search_path%3Dpreview"].map((query) => `${url}?${query}`);
-    for (const [client, driver] of [[byUrl], [byOption], [sql, postgres3], [urls[0], postgres3], [urls[1], pg]]) {
+    for (const [client, driver] of [[byUrl], [byOption], [sql, postgresJs], [urls[0], postgresJs], [urls[1], pg]]) {
       await assertRejects(() => warningsOf(client, { driver }), TypeError, 'names the schema "preview"');
       assertEquals(await warningsOf(client, { driver, schema: "_democracy" }), []);
     }

@@ -5,15 +5,20 @@
  * @module
  */
 
-// @ts-types="npm:@types/pg@^8"
-import pg from "npm:pg@^8";
-import postgres3 from "npm:postgres@^3";
-import postgres4 from "npm:postgres@^4";
+// @ts-types="npm:@types/pg@8"
+import pg from "npm:pg@8";
+import postgresJs from "npm:postgres@4";
 import type { PostgresClient } from "../../src/witness/postgres.ts";
-import { importOlder } from "../../support/harness/older_packages.ts";
+import { importTested } from "../../support/base/versions.ts";
+import { inFullRun } from "../../support/base/full_run.ts";
 
-export { pg, postgres3, postgres4 };
-export const { default: oldPg } = await importOlder<{ default: typeof pg }>("pg@8.11.3");
+export { pg, postgresJs };
+
+const defaultsOf = async <Driver>(name: string): Promise<Driver[]> =>
+  Object.values(await importTested<{ default: Driver }>(name)).map((module) => module.default);
+/** The versions of each driver that this run tests, the latest first. */
+export const PG_VERSIONS = await defaultsOf<typeof pg>("pg");
+export const POSTGRES_JS_VERSIONS = await defaultsOf<typeof postgresJs>("postgres");
 
 /** A client that is ended on disposal. */
 export type Ending<Client> = Client & AsyncDisposable;
@@ -45,16 +50,22 @@ export const POSTGRES_CLIENTS: Record<
 > = {
   "pg Pool": (url) => openPool(url),
   "pg Client": (url) => openClient(url),
-  "pg 8.11 Pool": (url) => openPool(url, {}, oldPg),
   "pg Pool with type parsers": (url) => openPool(url, { types: { getTypeParser: () => shout } }),
-  "postgres 3": (url) => ending(postgres3(url)),
-  "postgres 4": (url) => ending(postgres4(url)),
-  "postgres 3 with transforms": (url) => ending(postgres3(url, { transform })),
-  "postgres 4 with transforms": (url) => ending(postgres4(url, { transform })),
+  "postgres": (url) => ending(postgresJs(url)),
+  "postgres with transforms": (url) => ending(postgresJs(url, { transform })),
+  ...Object.fromEntries([
+    ...PG_VERSIONS.slice(1).map((driver) => ["an older pg Pool", (url: string) => openPool(url, {}, driver)]),
+    ...POSTGRES_JS_VERSIONS.slice(1).flatMap((driver) => [
+      ["an older postgres", (url: string) => ending(driver(url))],
+      ["an older postgres with transforms", (url: string) => ending(driver(url, { transform }))],
+    ]),
+  ]),
 };
 
 /** One client of each library. */
-export const LIBRARIES = ["pg Pool", "postgres 3", "postgres 4"].map((name) => POSTGRES_CLIENTS[name]!);
+export const LIBRARIES = ["pg Pool", "postgres", ...inFullRun("an older postgres")].map((name) =>
+  POSTGRES_CLIENTS[name]!
+);
 
 /** Runs statements on a connection of their own. Returns the values of a single one. */
 export async function administer(url: string, text: string): Promise<unknown[]> {

@@ -4,7 +4,15 @@ import { capture } from "../../support/base/process.ts";
 import { freePort, startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
-import { ending, oldPg, openClient, openPool, pg, postgres3, postgres4 } from "./postgres_clients.ts";
+import {
+  ending,
+  openClient,
+  openPool,
+  type pg,
+  PG_VERSIONS,
+  POSTGRES_JS_VERSIONS,
+  postgresJs,
+} from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";
 
@@ -23,7 +31,7 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
     const login = { host, port: Number(port), user: "guest", database: "postgres", password: () => "hunter2" };
     const sessions = async (): Promise<unknown> =>
       (await admin.query("SELECT FROM pg_stat_activity WHERE usename = 'guest'")).rowCount;
-    for (const driver of [pg, oldPg]) {
+    for (const driver of PG_VERSIONS) {
       class AppPool extends driver.Pool {
         constructor(max: number) {
           super({ ...login, max });
@@ -53,7 +61,7 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
   },
 
   async "a busy instance of postgres is copied"(url, administrator) {
-    for (const driver of [postgres3, postgres4]) {
+    for (const driver of POSTGRES_JS_VERSIONS) {
       await using sql = ending(driver(url, { max: 1, onnotice() {} }));
       const witness = postgres(sql, { proofs: false, driver });
       using member = await join(witness);
@@ -78,7 +86,7 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
   async "what cannot be copied is used, with a warning"(url) {
     await using client = await openClient(url);
     await using pool = openPool(url);
-    await using sql = ending(postgres3(url));
+    await using sql = ending(postgresJs(url));
     const standIn = { totalCount: 0, query: pool.query.bind(pool), connect: () => pool.connect() };
     const witnesses: [Witness, RegExp][] = [
       [postgres(client, NO_PROOFS), /a single Client/u],
@@ -88,8 +96,10 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
         postgres(Object.assign(Object.create(pool), { newClient: pool.newClient.bind(pool) }), NO_PROOFS),
         /cannot copy/u,
       ],
-      [postgres(sql, { proofs: false, driver: postgres4 }), /cannot load this version/u],
     ];
+    for (const driver of POSTGRES_JS_VERSIONS.slice(1)) {
+      witnesses.push([postgres(sql, { proofs: false, driver }), /cannot load this version/u]);
+    }
     for (const [witness, expected] of witnesses) {
       using member = await join(witness);
       assertMatch(member.warnings.join(), expected);
@@ -105,7 +115,7 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
   },
 
   async "a copy of an instance with several hosts passes one that is down"(url) {
-    for (const driver of [postgres3, postgres4]) {
+    for (const driver of POSTGRES_JS_VERSIONS) {
       await using sql = ending(driver(url.replace("@", `@127.0.0.1:${await freePort()},`)));
       const witness = postgres(sql, { proofs: false, driver });
       using _member = await join(witness);
@@ -115,10 +125,10 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
 
   async "a program that ends its pool exits, although it has a copy"(url) {
     // The timer does not hold the process, so it fires only if something else does.
-    const program = `import { pg, postgres3, postgres4 } from "${SUPPORT}";
+    const program = `import { pg, POSTGRES_JS_VERSIONS } from "${SUPPORT}";
       import { postgres } from "${import.meta.resolve("../../src/witness/postgres.ts")}";
       const read = (client, driver) => postgres(client, { driver }).read("k", new AbortController().signal);
-      for (const driver of [postgres3, postgres4]) {
+      for (const driver of POSTGRES_JS_VERSIONS) {
         const sql = driver("${url}", { max: 1 });
         await sql.begin(() => read(sql, driver));
         await sql.end();

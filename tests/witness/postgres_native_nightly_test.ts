@@ -23,7 +23,7 @@ async function missingTool(): Promise<string | undefined> {
 await serverTest(["postgres"], "beside pg.native, the witness needs the URL, and fence works", async () => {
   using folder = temporaryFolder();
   const { cwd } = folder;
-  await installWith(cwd, await currentNpm(), ["pg@8", "pg-native@3", "node-gyp@11"]);
+  await installWith(cwd, await currentNpm(), ["pg", "pg-native", "node-gyp"]);
   await mustRun("node", [`${cwd}/node_modules/node-gyp/bin/node-gyp.js`, "rebuild"], {
     cwd: await Deno.realPath(`${cwd}/node_modules/libpq`),
     env: { npm_config_nodedir: NODE_DIR },

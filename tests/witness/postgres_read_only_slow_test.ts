@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { postgres } from "../../src/witness/postgres.ts";
 import { demotePostgres, startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
-import { administer, ending, openClient, pg, postgres3 } from "./postgres_clients.ts";
+import { administer, ending, openClient, pg, postgresJs } from "./postgres_clients.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 
 const SETTINGS = { settings: { fsync: "off" } };
@@ -76,7 +76,7 @@ await serverTest(["postgres"], "a read-only server gets ten writes, and the next
   });
   await t.step("the package postgres", async () => {
     let inserts = 0;
-    await using sql = ending(postgres3(server.url, { debug: (_, text) => inserts += text.includes("INSERT INTO") }));
+    await using sql = ending(postgresJs(server.url, { debug: (_, text) => inserts += text.includes("INSERT INTO") }));
     await assertBounded(sql, () => inserts);
   });
 });

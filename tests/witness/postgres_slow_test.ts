@@ -7,13 +7,12 @@ import {
   asRole,
   ending,
   LIBRARIES,
-  oldPg,
   openClient,
   openPool,
-  pg,
-  postgres3,
-  postgres4,
+  PG_VERSIONS,
   POSTGRES_CLIENTS,
+  POSTGRES_JS_VERSIONS,
+  postgresJs,
 } from "./postgres_clients.ts";
 import { abandon, eventually, NEVER, serverTest } from "./support.ts";
 
@@ -33,7 +32,7 @@ async function checkClients(url: string, { step }: Deno.TestContext): Promise<vo
 const CASES: Record<string, (server: Server) => Promise<void>> = {
   async "many members create the table at once"({ url }) {
     await using pool = openPool(url, { max: 8 });
-    await using sql = ending(postgres3(url, { max: 8, onnotice() {} }));
+    await using sql = ending(postgresJs(url, { max: 8, onnotice() {} }));
     for (let round = 0; round < 5; round++) {
       const swaps = Array.from({ length: 16 }, (_, n) => postgres(n % 2 ? pool : sql).swap("k", undefined, "v", NEVER));
       assertEquals((await Promise.all(swaps)).filter(Boolean).length, 1);
@@ -116,7 +115,7 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
   },
 
   async "a Client is refused inside a transaction, and leaves it intact"({ url }) {
-    for (const driver of [pg, oldPg]) {
+    for (const driver of PG_VERSIONS) {
       await using client = await openClient(url, driver);
       const witness = postgres(client);
       await witness.read("k", NEVER);
@@ -132,7 +131,7 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
   },
 
   async "the sql of a transaction or a reserved connection is refused"({ url }) {
-    for (const sql of [postgres3(url), postgres4(url)] as postgres3.Sql[]) {
+    for (const sql of POSTGRES_JS_VERSIONS.map((driver) => driver(url))) {
       const refuse = (part: unknown) => assertThrows(() => postgres(part as PostgresClient), TypeError, "transaction");
       await sql.begin((transaction: unknown) => void refuse(transaction));
       const reserved = await sql.reserve();

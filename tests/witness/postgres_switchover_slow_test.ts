@@ -10,7 +10,15 @@ import { leaders, quiet } from "../../support/harness/members.ts";
 import { startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import { sleep, until } from "../../support/harness/waiting.ts";
 import { TcpRelay } from "./faults/tcp_relay.ts";
-import { administer, asRole, ending, openClient, pg, postgres3, POSTGRES_CLIENTS } from "./postgres_clients.ts";
+import {
+  administer,
+  asRole,
+  ending,
+  openClient,
+  pg,
+  POSTGRES_CLIENTS,
+  POSTGRES_JS_VERSIONS,
+} from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
@@ -55,7 +63,7 @@ await serverTest(["postgres"], "a read-only session serves readers, and fails a 
     });
   }
   await t.step("a URL", async () => {
-    for (const driver of [pg, postgres3]) await assertServesOnlyReaders(storeAt(url, driver));
+    for (const driver of [pg, ...POSTGRES_JS_VERSIONS]) await assertServesOnlyReaders(storeAt(url, driver));
   });
 
   await t.step("a wrapper that replaces the signal", async () => {

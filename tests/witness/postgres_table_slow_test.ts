@@ -125,8 +125,8 @@ const CASES: Record<string, (url: string) => Promise<void>> = {
   async "roles with and without the right to a schema race to one table, at any isolation level"(url) {
     for (const [index, level] of ["serializable", "repeatable read", "read committed"].entries()) {
       await administer(url, `ALTER DATABASE scene SET default_transaction_isolation = '${level}'`);
-      await using app = await LIBRARIES[index]!(asRole(url, "app"));
-      await using modest = await LIBRARIES[index]!(asRole(url, "modest"));
+      await using app = await LIBRARIES[index % LIBRARIES.length]!(asRole(url, "app"));
+      await using modest = await LIBRARIES[index % LIBRARIES.length]!(asRole(url, "modest"));
       for (const [order, table] of [[[app, modest], OWN], [[modest, app], OLD]] as const) {
         const [first, second] = await race(url, order.map((client) => witnessOf(client)));
         assertEquals([first, await tablesIn(url)], [{ status: "fulfilled", value: true }, [table]]);

@@ -2,8 +2,8 @@
 /** A connection that names a schema is refused as its store is created. Nothing here connects. */
 
 import { assertMatch, assertThrows } from "@std/assert";
-import pg from "npm:pg@^8";
-import postgres3 from "npm:postgres@^3";
+import pg from "npm:pg@8";
+import postgresJs from "npm:postgres@4";
 import { postgres } from "../../src/witness/postgres.ts";
 
 const BASE = "postgres://app:hunter2@127.0.0.1:1/app";
@@ -18,8 +18,8 @@ const CONNECTIONS = {
   "a pool with a URL": () => new pg.Pool({ connectionString: `${BASE}?schema=staging` }),
   "a pool with options": () => new pg.Pool({ connectionString: BASE, options: FLAGS }),
   "a single Client": () => new pg.Client(withPath("staging")),
-  "postgres with a URL": () => postgres3(`${BASE}?search_path=staging`),
-  "postgres with a setting": () => postgres3(BASE, { connection: { search_path: "staging" } }),
+  "postgres with a URL": () => postgresJs(`${BASE}?search_path=staging`),
+  "postgres with a setting": () => postgresJs(BASE, { connection: { search_path: "staging" } }),
 };
 
 for (const [name, connection] of Object.entries(CONNECTIONS)) {

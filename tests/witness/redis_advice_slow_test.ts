@@ -1,7 +1,7 @@
 /** Does what the warnings about Redis and docs/redis.md say, on a server that has the application's data too. */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { Redis } from "npm:ioredis@^5";
+import { Redis } from "npm:ioredis@6";
 import { capture } from "../../support/base/process.ts";
 import { redis } from "../../src/witness/mod.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
@@ -84,7 +84,7 @@ await serverTest(["redis"], "a URL finds the records of a client, unless that ha
   for (const [key, options, found] of [["plain", {}, "record"], ["prefixed", { keyPrefix: "shop:" }, undefined]]) {
     using client = connect(server.url, { db: 2, ...options });
     await redis(client, { proofs: false }).swap(key, undefined, "record", NEVER);
-    const byUrl = redis(`${server.url}/2`, { proofs: false, driver: await import("npm:ioredis@^5") });
+    const byUrl = redis(`${server.url}/2`, { proofs: false, driver: await import("npm:ioredis@6") });
     assertEquals(await byUrl.read(key, NEVER), found);
   }
 });

@@ -6,14 +6,13 @@
  */
 
 import { Buffer } from "node:buffer";
-import * as ioredis5 from "npm:ioredis@^5";
-import * as ioredis6 from "npm:ioredis@^6";
-import * as redis4 from "npm:redis@^4";
-import * as redis5 from "npm:redis@^5";
-import * as redis6 from "npm:redis@^6";
+import * as ioredis from "npm:ioredis@6";
+import * as nodeRedis from "npm:redis@6";
 import type { RedisClient } from "../../src/witness/redis.ts";
+import { importTested, oldest } from "../../support/base/versions.ts";
+import { IS_FULL_RUN } from "../../support/base/full_run.ts";
 
-export { ioredis6, redis6 };
+export { ioredis, nodeRedis };
 
 type Open = (url: string) => Promise<RedisClient & AsyncDisposable>;
 
@@ -40,26 +39,40 @@ export async function connect<Client extends Emitter & { connect(): Promise<unkn
   return disposable;
 }
 
-/** Each major version, with its default settings. */
-export const REDIS_CLIENTS: Record<string, Open> = {
-  "ioredis 5": (url) => io(new ioredis5.Redis(url)),
-  "ioredis 6": (url) => io(new ioredis6.Redis(url)),
-  "redis 4": (url) => connect(redis4.createClient({ url })),
-  "redis 5": (url) => connect(redis5.createClient({ url })),
-  "redis 6": (url) => connect(redis6.createClient({ url })),
-};
+const IOREDIS_VERSIONS = await importTested<typeof ioredis>("ioredis");
+const REDIS_VERSIONS = await importTested<typeof nodeRedis>("redis");
 
-const typeMapping = { [redis6.RESP_TYPES.BLOB_STRING]: Buffer, [redis6.RESP_TYPES.NUMBER]: String };
+/** Returns an opener for each version of both drivers that this run tests. */
+function ofEachVersion(
+  ofIoredis: (driver: typeof ioredis) => Open,
+  ofRedis: (driver: typeof nodeRedis) => Open,
+): Record<string, Open> {
+  return Object.fromEntries([
+    ...Object.entries(IOREDIS_VERSIONS).map(([name, driver]) => [name, ofIoredis(driver)]),
+    ...Object.entries(REDIS_VERSIONS).map(([name, driver]) => [name, ofRedis(driver)]),
+  ]);
+}
+
+/** Clients with their default settings. */
+export const REDIS_CLIENTS = ofEachVersion(
+  ({ Redis }) => (url) => io(new Redis(url)),
+  ({ createClient }) => (url) => connect(createClient({ url })),
+);
+
+const typeMapping = { [nodeRedis.RESP_TYPES.BLOB_STRING]: Buffer, [nodeRedis.RESP_TYPES.NUMBER]: String };
 
 /** Settings that change how commands are sent or answered. */
 export const TUNED_CLIENTS: Record<string, Open> = {
-  "ioredis, lazy": (url) => io(new ioredis6.Redis(url, { lazyConnect: true })),
-  "ioredis without an offline queue": (url) => io(new ioredis6.Redis(url, { enableOfflineQueue: false })),
-  "ioredis with pipelining": (url) => io(new ioredis5.Redis(url, { enableAutoPipelining: true, stringNumbers: true })),
-  "redis 4 in legacy mode": (url) => connect(redis4.createClient({ url, legacyMode: true })),
-  "redis with Buffers": (url) => connect(redis6.createClient({ url, commandOptions: { typeMapping } })),
-  "redis with a cache": (url) => connect(redis5.createClient({ url, RESP: 3, clientSideCache: { ttl: 0 } })),
-  "redis as a pool": (url) => connect(redis6.createClientPool({ url })),
+  "ioredis, lazy": (url) => io(new ioredis.Redis(url, { lazyConnect: true })),
+  "ioredis without an offline queue": (url) => io(new ioredis.Redis(url, { enableOfflineQueue: false })),
+  "ioredis with pipelining": (url) => io(new ioredis.Redis(url, { enableAutoPipelining: true, stringNumbers: true })),
+  "redis with Buffers": (url) => connect(nodeRedis.createClient({ url, commandOptions: { typeMapping } })),
+  "redis with a cache": (url) => connect(nodeRedis.createClient({ url, RESP: 3, clientSideCache: { ttl: 0 } })),
+  "redis as a pool": (url) => connect(nodeRedis.createClientPool({ url })),
+  ...IS_FULL_RUN && {
+    "the oldest redis in legacy mode": (url) =>
+      connect(Object(REDIS_VERSIONS[oldest("redis")]).createClient({ url, legacyMode: true })),
+  },
 };
 
 function nodeAt(url: string): { host: string; port: number } {
@@ -68,16 +81,13 @@ function nodeAt(url: string): { host: string; port: number } {
 }
 
 /** Clients of Redis Cluster that send their reads to replicas. */
-export const CLUSTER_CLIENTS: Record<string, Open> = {
-  "ioredis 5": (url) => io(new ioredis5.Cluster([nodeAt(url)], { scaleReads: "slave" })),
-  "ioredis 6": (url) => io(new ioredis6.Cluster([nodeAt(url)], { scaleReads: "slave" })),
-  "redis 4": (url) => connect(redis4.createCluster({ rootNodes: [{ url }], useReplicas: true })),
-  "redis 5": (url) => connect(redis5.createCluster({ rootNodes: [{ url }], useReplicas: true })),
-  "redis 6": (url) => connect(redis6.createCluster({ rootNodes: [{ url }], useReplicas: true })),
-};
+export const CLUSTER_CLIENTS = ofEachVersion(
+  ({ Cluster }) => (url) => io(new Cluster([nodeAt(url)], { scaleReads: "slave" })),
+  ({ createCluster }) => (url) => connect(createCluster({ rootNodes: [{ url }], useReplicas: true })),
+);
 
 /** Clients that ask a Sentinel for the server named "primary". */
 export const SENTINEL_CLIENTS: Record<string, Open> = {
-  "ioredis": (url) => io(new ioredis6.Redis({ name: "primary", sentinels: [nodeAt(url)] })),
-  "redis": (url) => connect(redis6.createSentinel({ name: "primary", sentinelRootNodes: [nodeAt(url)] })),
+  "ioredis": (url) => io(new ioredis.Redis({ name: "primary", sentinels: [nodeAt(url)] })),
+  "redis": (url) => connect(nodeRedis.createSentinel({ name: "primary", sentinelRootNodes: [nodeAt(url)] })),
 };

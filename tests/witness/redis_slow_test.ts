@@ -9,8 +9,8 @@ import {
   CLUSTER_CLIENTS,
   connect,
   io,
-  ioredis6,
-  redis6,
+  ioredis,
+  nodeRedis,
   REDIS_CLIENTS,
   SENTINEL_CLIENTS,
   TUNED_CLIENTS,
@@ -19,7 +19,7 @@ import { abandon, attach, eventually, NEVER, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";
 
 async function command(url: string, name: string, ...args: (string | number)[]): Promise<unknown> {
-  await using client = await io(new ioredis6.Redis(url));
+  await using client = await io(new ioredis.Redis(url));
   return await client.call(name, ...args);
 }
 
@@ -61,8 +61,8 @@ await serverTest(
   "redis(): the key has a namespace after the client's prefix, and never expires",
   async () => {
     await using server = await startRedis();
-    await using one = await io(new ioredis6.Redis(server.url, { keyPrefix: "app:" }));
-    await using other = await connect(redis6.createClient({ url: server.url, keyPrefix: "app:" }));
+    await using one = await io(new ioredis.Redis(server.url, { keyPrefix: "app:" }));
+    await using other = await connect(nodeRedis.createClient({ url: server.url, keyPrefix: "app:" }));
     const text = "') redis.call('FLUSHALL') --";
     assert(await redis(one).swap(text, undefined, "", NEVER));
     assertEquals(await redis(other).swap(text, undefined, text, NEVER), false);
@@ -86,8 +86,8 @@ await serverTest(["redis"], "redis(): a replica is refused, also if it is writab
   const variants: Record<string, string>[] = [{}, { "replica-read-only": "no" }, { "rename-command": "INFO hidden" }];
   for (const variant of variants) {
     await using replica = await startRedis({ settings: { replicaof, ...variant } });
-    await using one = await io(new ioredis6.Redis(replica.url, { enableReadyCheck: false }));
-    await using other = await connect(redis6.createClient({ url: replica.url }));
+    await using one = await io(new ioredis.Redis(replica.url, { enableReadyCheck: false }));
+    await using other = await connect(nodeRedis.createClient({ url: replica.url }));
     for (const witness of [redis(one), redis(other)]) {
       await assertRejects(() => witness.read("k", NEVER), Error, "is a replica");
       await assertRejects(() => witness.swap("k", "other", "v", NEVER), Error, "is a replica");
@@ -97,13 +97,13 @@ await serverTest(["redis"], "redis(): a replica is refused, also if it is writab
 
 await serverTest(["redis"], "redis(): a primary without its min-replicas-to-write is refused", async () => {
   await using server = await startRedis({ settings: { "min-replicas-to-write": "1" } });
-  await using client = await io(new ioredis6.Redis(server.url));
+  await using client = await io(new ioredis.Redis(server.url));
   await assertRejects(() => redis(client).read("k", NEVER), Error, "NOREPLICAS");
 });
 
 await serverTest(["redis"], "redis(): a full server still answers reads", async () => {
   await using server = await startRedis();
-  await using client = await io(new ioredis6.Redis(server.url));
+  await using client = await io(new ioredis.Redis(server.url));
   await redis(client).swap("k", undefined, "v", NEVER);
   await client.config("SET", "maxmemory", "1");
   assertEquals(await redis(client).read("k", NEVER), "v");
@@ -112,7 +112,7 @@ await serverTest(["redis"], "redis(): a full server still answers reads", async 
 await serverTest(["redis"], "redis(): the documented commands suffice, and fewer give an error", async () => {
   await using server = await startRedis();
   await command(server.url, "ACL", "SETUSER", "app", "on", ">pw", "~democracy:*", "+eval", "+get", "+set", "+persist");
-  await using client = await connect(redis6.createClient({ url: server.url, username: "app", password: "pw" }));
+  await using client = await connect(nodeRedis.createClient({ url: server.url, username: "app", password: "pw" }));
   const witness = redis(client, { proofs: false });
   const warnings = await attach(witness);
   await checkWitness(witness);
@@ -134,7 +134,7 @@ await serverTest(["redis"], "redis(): warns once of eviction and of missing pers
   ];
   for (const [settings, expected] of cases) {
     await using server = await startRedis({ settings });
-    const client = redis6.createClient({ url: server.url });
+    const client = nodeRedis.createClient({ url: server.url });
     const witness = redis(client, { proofs: false });
     const warnings = await attach(witness);
     await assertRejects(() => witness.read("billing", NEVER), Error, "connect() has not been called");
@@ -197,6 +197,6 @@ await serverTest(["redis"], "redis(): a copy of a client has its database and it
     assertEquals(await witness.read("k", NEVER), undefined);
     assertMatch(member.warnings.join(), /could not connect with the client's options/u);
   }
-  await using refused = await io(new ioredis6.Redis(server.url, { password: "wrong" }));
+  await using refused = await io(new ioredis.Redis(server.url, { password: "wrong" }));
   await assertRejects(() => redis(refused).read("k", NEVER), Error, "WRONGPASS");
 });

@@ -1,18 +1,16 @@
 /** Faults of the credential service, with each kind of cache that the SDK has had. The SDK's retries take seconds. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { importOlder } from "../../support/harness/older_packages.ts";
 import { until } from "../../support/harness/waiting.ts";
+import { importTested, oldest } from "../../support/base/versions.ts";
 import { LIFE, startStore, stoppedDate } from "./s3_issuer.ts";
-import { driver } from "./s3_support.ts";
 
 const MINUTE = 60_000;
-/** Each SDK, and a time before the expiry at which a renewal is due. The oldest also caches in each connection. */
-const SDKS = [
-  ["the oldest supported SDK", await importOlder("@aws-sdk/client-s3@3.700.0"), 4 * MINUTE],
-  ["an SDK that caches failures", await importOlder("@aws-sdk/client-s3@3.965.0"), 80 * MINUTE],
-  ["the pinned SDK", driver, 80 * MINUTE],
-];
+const SDK = "@aws-sdk/client-s3";
+/** Returns a time before the expiry at which a renewal is due. */
+const renewalOf = (name) => (name === oldest(SDK) ? 4 : 80) * MINUTE;
+/** The older ones cache failures, and the oldest also caches in each connection. */
+const SDKS = Object.entries(await importTested(SDK)).map(([name, sdk]) => [name, sdk, renewalOf(name)]);
 
 /** Wraps an SDK, and counts the fetches of credentials that have ended, however they did. */
 function counting(sdk) {

@@ -7,6 +7,8 @@ import { checkWitness } from "../../src/testing/check_witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
 import { objectNameOf } from "../../src/witness/s3/objects.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
+import { oldest } from "../../support/base/versions.ts";
+import { inFullRun } from "../../support/base/full_run.ts";
 import { allowProxies, driver, openClient, refusal, RIGHTS, startProxy, witnessAt } from "./s3_support.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 
@@ -225,11 +227,11 @@ await serverTest(["minio"], "s3: SDK versions and the documentation", async (t) 
   const direct = witnessAt(server);
   await direct.swap("kept", undefined, "text", NEVER);
 
-  await t.step("the oldest supported SDK works, and one that drops the conditions is refused", async () => {
+  await t.step("an SDK that drops the conditions is refused, but not the oldest supported one", async () => {
     const through = async (version: string): Promise<Witness> =>
-      s3(server.url, { proofs: false, driver: await import(`npm:@aws-sdk/client-s3@${version}`) });
-    await checkWitness(await through("3.700.0"));
-    const old = await through("3.600.0");
+      s3(server.url, { proofs: false, driver: await import(`npm:${version}`) });
+    for (const version of inFullRun(oldest("@aws-sdk/client-s3"))) await checkWitness(await through(version));
+    const old = await through("@aws-sdk/client-s3@3.600.0");
     await assertRejects(() => old.swap("kept", "text", "next", NEVER), Error, "3.700 or newer");
     assertEquals(await direct.read("kept", NEVER), "text");
   });
@@ -238,10 +240,10 @@ await serverTest(["minio"], "s3: SDK versions and the documentation", async (t) 
     const byUrl = await docBlock("js", 'import { s3 } from "@polis/democracy/witness"; // npm install');
     const byClient = await docBlock("js", 'import { S3Client } from "@aws-sdk/client-s3";');
     const endpoint = `http://127.0.0.1:${server.port}`;
-    const options = 'proofs: false, driver: await import("npm:@aws-sdk/client-s3@^3")';
+    const options = 'proofs: false, driver: await import("npm:@aws-sdk/client-s3@3")';
     const env = { AWS_ACCESS_KEY_ID: S3_LOGIN.accessKeyId, AWS_SECRET_ACCESS_KEY: S3_LOGIN.secretAccessKey };
     for (const example of [byUrl, byClient]) {
-      const program = example.replace('"@aws-sdk/client-s3"', '"npm:@aws-sdk/client-s3@^3"')
+      const program = example.replace('"@aws-sdk/client-s3"', '"npm:@aws-sdk/client-s3@3"')
         .replace('cluster: "billing"', 'source: "127.0.0.1:0", $&').replace("acme-state", BUCKET)
         .replace('?region=eu-west-1"', `?region=eu-west-1&endpoint=${endpoint}", { ${options} }`)
         .replace('region: "eu-west-1"', `$&, endpoint: "${endpoint}"`).replace("bucket:", `${options}, $&`);

@@ -7,13 +7,13 @@
 import { Buffer } from "node:buffer";
 import { createServer, type IncomingHttpHeaders, request, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { S3Client, S3ClientConfig } from "npm:@aws-sdk/client-s3@^3";
+import type { S3Client, S3ClientConfig } from "npm:@aws-sdk/client-s3@3";
 import { BUCKET, S3_LOGIN, s3Url } from "../../support/harness/s3_servers.ts";
 import type { Server } from "../../support/harness/servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
 
-export const driver = await import("npm:@aws-sdk/client-s3@^3");
+export const driver = await import("npm:@aws-sdk/client-s3@3");
 
 /** Opens a client for a port on loopback. */
 export function openClient({ port }: { readonly port: number }, config: S3ClientConfig = {}): S3Client & Disposable {

@@ -25,7 +25,7 @@ Deno.test({
   async fn({ step }) {
     using folder = temporaryFolder();
     await installWith(folder.cwd, await currentNpm(), [
-      "@opentelemetry/sdk-trace-node@2",
+      "@opentelemetry/sdk-trace-node",
       ...INSTRUMENTED.map((name) => `@opentelemetry/instrumentation-${name}`),
       ...STORES.map(([, , driver, major]) => `${driver}@${major}`),
     ]);

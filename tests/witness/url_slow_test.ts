@@ -5,8 +5,9 @@ import { capture } from "../../support/base/process.ts";
 import { freePort, startPostgres, startRedis } from "../../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
+import { latest } from "../../support/base/versions.ts";
 import { openClient, pg } from "./postgres_clients.ts";
-import { io, ioredis6 } from "./redis_clients.ts";
+import { io, ioredis } from "./redis_clients.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 import { join, outcomeOf, POSTGRES_DRIVERS, REDIS_DRIVERS, witnessOf } from "./url_support.ts";
 
@@ -56,7 +57,7 @@ await serverTest(["postgres"], "postgres(url): on a real server", async ({ step 
     for (const each of POSTGRES_DRIVERS) {
       assertEquals(await outcomeOf(each, `${server.url}?${query}`, { schema: "_democracy" }), "works", each);
     }
-    assertMatch(await outcomeOf("postgres@^3", `${server.url}?other=1`), /"other"; remove that parameter/u);
+    assertMatch(await outcomeOf(latest("postgres"), `${server.url}?other=1`), /"other"; remove that parameter/u);
   });
   await step("a demand for TLS never falls back, and the error names the remedy", async () => {
     for (const each of POSTGRES_DRIVERS) {
@@ -72,7 +73,7 @@ await serverTest(["postgres"], "postgres(url): on a real server", async ({ step 
 await serverTest(["redis"], "redis(url): on a real server", async ({ step }) => {
   await using server = await startRedis({ settings: { requirepass: "hunter2" } });
   const url = server.url.replace("//", "//:hunter2@");
-  await using client = await io(new ioredis6.Redis(url));
+  await using client = await io(new ioredis.Redis(url));
   const others = async (): Promise<string[]> => String(await client.call("CLIENT", "LIST")).trim().split("\n").slice(1);
   await step("the connection closes after its last member", async () => {
     await client.ping();
@@ -80,7 +81,7 @@ await serverTest(["redis"], "redis(url): on a real server", async ({ step }) => 
   });
   await step("an idle connection lets the process end", () => assertEnds(REDIS_DRIVERS, url));
   await step("each member hears of the server's settings, also one that comes later", async () => {
-    const witness = await witnessOf("ioredis@^6", url);
+    const witness = await witnessOf(latest("ioredis"), url);
     using first = await join(witness, "first");
     await witness.read("first", NEVER);
     using later = await join(witness, "later");
@@ -92,7 +93,7 @@ await serverTest(["redis"], "redis(url): on a real server", async ({ step }) => 
       const error = await assertRejects(() => witness.read("k", NEVER), Error, "WRONGPASS");
       assert(error.cause !== undefined && !inspect(error, { depth: 9, showHidden: true }).includes("hunter3"), driver);
     }
-    assertMatch(await outcomeOf("ioredis@^6", url.replace("//:", "//")), /redis:\/\/:PASSWORD@HOST/u);
+    assertMatch(await outcomeOf(latest("ioredis"), url.replace("//:", "//")), /redis:\/\/:PASSWORD@HOST/u);
   });
 });
 
@@ -101,8 +102,8 @@ await serverTest(["redis"], "redis(): a Redis Cluster", async ({ step }) => {
   const [bus, otherBus] = [await freePort(), await freePort()];
   await using one = await startRedis({ settings: { ...settings, "cluster-port": `${bus}` } });
   await using other = await startRedis({ settings: { ...settings, "cluster-port": `${otherBus}` } });
-  await using first = await io(new ioredis6.Redis(one.url));
-  await using second = await io(new ioredis6.Redis(other.url));
+  await using first = await io(new ioredis.Redis(one.url));
+  await using second = await io(new ioredis.Redis(other.url));
   await first.call("CLUSTER", "ADDSLOTSRANGE", 0, 8191);
   await second.call("CLUSTER", "ADDSLOTSRANGE", 8192, 16383);
   await second.call("CLUSTER", "MEET", one.host, one.port, bus);
@@ -149,6 +150,6 @@ await serverTest(["postgres"], "postgres(url): the driver sends no query that no
   });
   await new Promise((resolve) => proxy.listen(0, "127.0.0.1", resolve));
   const url = `postgres://postgres@127.0.0.1:${proxy.address().port}/postgres`;
-  assertEquals(await outcomeOf("postgres@^3", url).finally(() => proxy.close()), "works");
+  assertEquals(await outcomeOf(latest("postgres"), url).finally(() => proxy.close()), "works");
   assertEquals([sent.includes("democracy_witness"), sent.includes("typarray")], [true, false]);
 });

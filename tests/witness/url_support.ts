@@ -7,10 +7,11 @@
 import { traitsOf } from "../../src/contracts/store_traits.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
+import { tested } from "../../support/base/versions.ts";
 import { NEVER } from "./support.ts";
 
-export const POSTGRES_DRIVERS = ["pg@^8", "postgres@^3", "postgres@^4"];
-export const REDIS_DRIVERS = ["ioredis@^5", "ioredis@^6", "redis@^4", "redis@^5", "redis@^6"];
+export const POSTGRES_DRIVERS = tested("pg", "postgres");
+export const REDIS_DRIVERS = tested("ioredis", "redis");
 
 /** Stands for a member. Disposing of it closes it. */
 export interface Member extends Disposable {

@@ -25,7 +25,7 @@ async function connect(stack: AsyncDisposableStack, count: number): Promise<Clie
   const lack = await missingServer("postgres");
   if (lack !== undefined) throw new UnavailableError(lack);
   // deno-lint-ignore no-import-prefix -- Only this benchmark loads the driver.
-  const { default: pg } = await import("npm:pg@^8");
+  const { default: pg } = await import("npm:pg@8");
   const { url } = stack.use(await startPostgres());
   const clients = Array.from({ length: count }, () => stack.adopt(new pg.Client(url), (client) => client.end()));
   await Promise.all(clients.map((client) => client.connect()));

@@ -12,7 +12,7 @@ import { UnavailableError } from "../unavailable.ts";
 
 /** Cache directory for shared installs and builds. */
 const KEPT = `${ROOT}/tmp/bench_peers`;
-const PEER_PACKAGES = ["democracy@3.1.3", "redlock@5.0.0-beta.2", "ioredis@^5", "etcd3@^1", "pg@^8"];
+const PEER_PACKAGES = ["democracy@3.1.3", "redlock@5.0.0-beta.2", "ioredis", "etcd3@^1", "pg"];
 
 /** The URLs of this library's entry points. */
 export interface Entries {

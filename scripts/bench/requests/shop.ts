@@ -51,7 +51,7 @@ interface Run {
 export async function installShop(): Promise<string> {
   const folder = await Deno.makeTempDir({ prefix: "shop-" });
   globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
-  await installWith(folder, await currentNpm(), ["express@^5"]);
+  await installWith(folder, await currentNpm(), ["express"]);
   await Deno.copyFile(new URL("replica.mjs", import.meta.url), `${folder}/replica.mjs`);
   const programs = {
     "plain.mjs": "serve();",

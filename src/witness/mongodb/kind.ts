@@ -46,7 +46,7 @@ export const MONGODB_KIND: StoreKind = {
   prefixes: ["mongodb://", "mongodb+srv://"],
   variable: "MONGODB_URI",
   packages: ["mongodb"],
-  fetched: "npm:mongodb@7",
+  fetched: "npm:mongodb@8",
   readUrl: (text, label) => serverUrlIn(text, label, MONGODB_URL),
   readTable: ({ schema, table }) => ({
     schema: checkDatabaseName("schema", schema),

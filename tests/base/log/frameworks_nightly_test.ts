@@ -3,8 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { Project } from "../../package/recipes/project.ts";
 
-const NEST = ["@nestjs/common@11", "@nestjs/core@11", "reflect-metadata@^0.2", "rxjs@^7"];
-const PACKAGES = [...NEST, "nestjs-pino@4", "pino@10", "pino-http@11", "@adonisjs/logger@6"];
+const NEST = ["@nestjs/common", "@nestjs/core", "reflect-metadata", "rxjs"];
+const PACKAGES = [...NEST, "nestjs-pino", "pino", "pino-http", "@adonisjs/logger"];
 
 const PROGRAM = `// main.mjs
   import "reflect-metadata";

@@ -2,8 +2,8 @@
 import { configure, getJsonLinesFormatter, getLogger, reset } from "@logtape/logtape";
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { Writable } from "node:stream";
-import pino from "npm:pino@^10";
-import winston from "npm:winston@^3";
+import pino from "npm:pino@10";
+import winston from "npm:winston@3";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 

@@ -2,19 +2,21 @@
 
 import { build, stop } from "esbuild";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { type latest, oldest } from "../../../support/base/versions.ts";
 import type { Project } from "../../package/recipes/project.ts";
 import { ROOT } from "../../../support/base/process.ts";
 import { MYSQL_TABLE } from "../support.ts";
 
 const COMMON = [
-  "pg@8",
-  "pg-query-stream@4",
-  "postgres@4",
-  "postgres3@npm:postgres@3",
+  "pg",
+  "pg-query-stream",
+  "postgres",
+  // The fence refuses it.
+  `postgres3@npm:${oldest("postgres")}`,
   // For a range, Deno would take the older version that Prisma depends on.
   "mysql2@latest",
-  "knex@3",
-  "@prisma/orm-postgres@8",
+  "knex",
+  "@prisma/orm-postgres",
 ];
 const PRISMA = ["prisma", "@prisma/client", "@prisma/adapter-pg", "@prisma/adapter-mariadb"];
 
@@ -26,8 +28,14 @@ execFileSync(process.execPath, ["node_modules/prisma/build/index.js", "generate"
 
 const read = (path: string): string => Deno.readTextFileSync(new URL(path, import.meta.url));
 
-/** Installs that version of Prisma, the other `packages`, and `rules.mjs`. */
-export async function installLibraries(project: Project, prisma: string, packages: readonly string[]): Promise<void> {
+/** Installs the latest or the oldest Prisma, the other `packages`, and `rules.mjs`. */
+export async function installLibraries(
+  project: Project,
+  choose: typeof latest,
+  packages: readonly string[],
+): Promise<void> {
+  // The package `prisma` is ahead of the client that it generates.
+  const prisma = choose("@prisma/client").split("@").at(-1)!;
   await project.install([...COMMON, ...PRISMA.map((name) => `${name}@${prisma}`), ...packages]);
   for (const name of ["clients.mjs", "proxies.mjs", "rules.mjs"]) project.write(name, read(name));
   project.write(

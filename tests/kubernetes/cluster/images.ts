@@ -55,7 +55,7 @@ export async function makeImages(folder: string, { withHttpExample = false } = {
   // The folder is in memory.
   await mustRun("rm", ["-r", "builder", "builder.tar", "runtime", "runtime.tar", "deno"], { cwd: folder });
   // The documentation tells users to install this before they generate manifests.
-  await mustRun(NPM, [...INSTALL, "kubernetes-models@5"], { cwd: app });
+  await mustRun(NPM, [...INSTALL, "kubernetes-models"], { cwd: app });
   return ["node", "sidecar", "deno", ...withHttpExample ? ["orders"] : []].map((name) => `${folder}/${name}.tar`);
 }
 

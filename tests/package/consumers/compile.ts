@@ -16,7 +16,7 @@ export const CONSUMERS: readonly string[] = readdirSync(PROGRAMS);
 
 /** Returns a project with today's package and the consumers. */
 export async function consumersProject(): Promise<Folder> {
-  const project = await install([["kubernetes-models@5", "@types/node@26", "@nestjs/core@11"]]);
+  const project = await install([["kubernetes-models", "@types/node", "@nestjs/core"]]);
   cpSync(PROGRAMS, project.cwd, { recursive: true });
   return project;
 }

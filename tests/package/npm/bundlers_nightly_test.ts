@@ -5,7 +5,7 @@ import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { fetchRuntime, runtimeAt } from "../../../support/base/runtimes.ts";
 import { createProject, installByDeno, testFile } from "./project.ts";
 
-const BUNDLERS = ["rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5"];
+const BUNDLERS = ["rollup", "@rollup/plugin-node-resolve", "vite", "webpack"];
 
 const node = await runtimeAt("Node", "node");
 const folder = await createProject(installByDeno);

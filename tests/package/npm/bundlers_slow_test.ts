@@ -6,7 +6,7 @@ import { runtimeAt } from "../../../support/base/runtimes.ts";
 import { installPackages } from "../../../support/harness/packages.ts";
 import { createProject, emptyProject, installByDeno, testFile } from "./project.ts";
 
-const BUNDLERS = ["esbuild@^0.28", "webpack@^5"];
+const BUNDLERS = ["esbuild", "webpack"];
 
 const node = await runtimeAt("Node", "node");
 const folder = await createProject(installByDeno);
@@ -16,5 +16,5 @@ const inlined = Object.entries(rangesOf(await readConfig(), INLINED)).map((each)
 await installByDeno(`${folder}/bundlers`, ...BUNDLERS, ...inlined);
 testFile(node, folder, "bundlers.mjs");
 
-await installPackages(emptyProject(`${folder}/examples`), ["vitest@^4", "bullmq@^6", "ioredis@^5"]);
+await installPackages(emptyProject(`${folder}/examples`), ["vitest", "bullmq", "ioredis"]);
 testFile(node, folder, "third_party.mjs");

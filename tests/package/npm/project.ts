@@ -9,6 +9,7 @@ import { cpSync } from "node:fs";
 import { currentNpm } from "../../../scripts/build_npm.ts";
 import { INSTALL, NPM, type Runtime } from "../../../support/base/runtimes.ts";
 import { runTestProcess } from "../../../scripts/test/test_process.ts";
+import { tested } from "../../../support/base/versions.ts";
 import { writeExamples } from "../../examples.ts";
 import { installWith } from "../../../support/harness/packages.ts";
 import { LOOPBACK_ONLY, mustRun, ROOT } from "../../../support/base/process.ts";
@@ -128,7 +129,9 @@ export function testFile({ name, program, version }: Runtime, folder: string, fi
 
 /** Adds subprojects with the optional peer dependencies, and registers the files for every runtime. */
 export async function testRuntimes(runtimes: readonly Runtime[], folder: string): Promise<void> {
-  for (const major of [4, 5]) await installByNpm(`${folder}/operator${major}`, `kubernetes-models@${major}`);
+  for (const models of tested("kubernetes-models")) {
+    await installByNpm(`${folder}/operator${models.split("@")[1]}`, models);
+  }
   for (const pair of DRIVERS) await installByDeno(`${folder}/with_${pair[0]}`, ...pair);
   for (const runtime of runtimes) for (const file of SUITE) testFile(runtime, folder, file);
 }

@@ -30,7 +30,7 @@ function assertFailureWasHarmless({ output }) {
 
 Deno.test("node-cron runs each firing on the leader, which finishes its run on SIGTERM", async (t) => {
   await using project = new Project();
-  await project.install(["node-cron@^4.6"]);
+  await project.install(["node-cron"]);
   project.add(coordinator, mainOf(withPattern(await docBlock("js", "// node_cron.mjs"))));
   failFirstReport(project);
   const processes = [0, 1].map(() => project.start(["node", "node_cron.mjs"]));

@@ -11,7 +11,7 @@ const RUNTIMES = [["node"], [Deno.execPath(), "test", "-A", "--no-check"]];
 
 Deno.test("the recipes neither hang nor stop silently", async (t) => {
   await using project = new Project();
-  await project.install(["pg@^8", "ws@^8"]);
+  await project.install(["pg", "ws"]);
   project.add(
     await docBlock("js", "// coordinator.mjs"),
     await docBlock("js", "// consume.mjs"),

@@ -43,7 +43,7 @@ Deno.test("without DATABASE_URL, an example uses local() only if it is told to",
 
 Deno.test("the documented store of rooms does not fall back to localhost", async () => {
   await using project = new Project();
-  await project.install(["pg@^8"]);
+  await project.install(["pg"]);
   project.add(await docBlock("js", "// rooms_store.mjs"));
   await assertRejects(() => project.node("rooms_store.mjs"), Error, "Error: DATABASE_URL is not set");
 });

@@ -4,6 +4,8 @@ import { assertEquals } from "@std/assert";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { capture, LOOPBACK_ONLY } from "../../../support/base/process.ts";
 import { freePort } from "../../../support/harness/servers.ts";
+import { oldest } from "../../../support/base/versions.ts";
+import { inFullRun } from "../../../support/base/full_run.ts";
 import { Project } from "./project.ts";
 
 const DENO = [Deno.execPath(), "run", "--quiet", "-A"];
@@ -47,7 +49,12 @@ async function writePrograms(project) {
 
 Deno.test("the manual's servers pass requests to the leader", async (t) => {
   await using project = new Project();
-  await project.install(["express@^5", "hono@^5", "@hono/node-server@^2", "adapter-1@npm:@hono/node-server@^1"]);
+  await project.install([
+    "express",
+    "hono",
+    "@hono/node-server",
+    ...inFullRun(`oldest-adapter@npm:${oldest("@hono/node-server")}`),
+  ]);
   await writePrograms(project);
   const ports = { Express: await freePort(), Deno: await freePort() };
   const printed = (text) => project.until(text, () => project.output.includes(text));
@@ -82,7 +89,7 @@ Deno.test("the manual's servers pass requests to the leader", async (t) => {
   await project.reset();
 
   project.write("adapter.mjs", await Deno.readTextFile(new URL("http_adapter.mjs", import.meta.url)));
-  for (const adapter of ["adapter-1", "@hono/node-server"]) {
+  for (const adapter of ["@hono/node-server", ...inFullRun("oldest-adapter")]) {
     await t.step(`a follower behind ${adapter}`, async () => {
       for (const [program, ...args] of [["node"], DENO]) {
         const { code, stderr } = await capture(program, [...args, "adapter.mjs", adapter], {

@@ -5,11 +5,11 @@ import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { startMysql } from "../../../support/harness/mysql_servers.ts";
 import { ROOT } from "../../../support/base/process.ts";
 import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
+import { rowOf } from "../../../support/base/versions.ts";
 import { Project } from "./project.ts";
 
 const DIALECTS = { postgres: "postgresql", mysql: "mysql" };
 /** Its packages must have the very same version. */
-const MIKRO_ORM = { 6: "6.6.17", 7: "7.2.5" };
 
 /** Each tool's `files` declare the table `orders`. */
 const TOOLS = {
@@ -17,7 +17,7 @@ const TOOLS = {
     packages: (version) =>
       version === "1"
         ? ["drizzle-kit@1.0.0-rc.6", "drizzle-orm@1.0.0-rc.6"]
-        : [`drizzle-kit@${version}`, "drizzle-orm@0.44"],
+        : [`drizzle-kit@${version}`, "drizzle-orm"],
     args: (words) => ["node_modules/.bin/drizzle-kit", ...words, "--force"],
     files: (store, setting, core = store === "mysql" ? "mysql" : "pg") => ({
       "tables.ts": `
@@ -32,7 +32,9 @@ const TOOLS = {
   },
   MikroORM: {
     packages: (version) =>
-      ["core", "cli", "postgresql", "mysql"].map((name) => `@mikro-orm/${name}@${MIKRO_ORM[version]}`),
+      ["core", "cli", "postgresql", "mysql"].map((name) =>
+        `@mikro-orm/${name}@${rowOf("@mikro-orm/core").find((each) => each.startsWith(version))}`
+      ),
     args: (words) => ["node_modules/.bin/mikro-orm", ...words, "--run"],
     files: (store, setting) => ({
       "mikro-orm.config.js": `
@@ -42,7 +44,7 @@ const TOOLS = {
     }),
   },
   Prisma: {
-    packages: (version) => [`prisma@${version}`, "@prisma/adapter-pg@7"],
+    packages: (version) => [`prisma@${version}`, "@prisma/adapter-pg"],
     args: (words) => ["node_modules/prisma/build/index.js", ...words],
     files: (store, setting) => ({
       "schema.prisma": `datasource db {
@@ -140,7 +142,7 @@ export function testTools(titles) {
       for (const title of titles) {
         const rows = ROWS.get(title);
         await using project = new Project();
-        await project.install(["pg@8", "mysql2@3", ...TOOLS[rows[0].name].packages(rows[0].version)]);
+        await project.install(["pg", "mysql2", ...TOOLS[rows[0].name].packages(rows[0].version)]);
         project.write("migrate.mjs", await Deno.readTextFile(`${ROOT}/tests/package/recipes/migrate.mjs`));
         for (const row of rows) {
           const server = { postgres, mysql }[row.store].url;

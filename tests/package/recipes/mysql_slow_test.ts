@@ -17,7 +17,7 @@ const title = `mysql() checks an address by TLS in Node, and lets the process en
 
 Deno.test(title, { ignore, sanitizeOps: false, sanitizeResources: false }, async () => {
   await using project = new Project();
-  await project.install(["mysql2@3"]);
+  await project.install(["mysql2"]);
   project.write("swap.mjs", SWAP);
   await using server = await startTlsMariadb(project.folder);
   assertStringIncludes(await project.node("swap.mjs", `${server.url}?sslaccept=strict&sslcert=server.crt`), "true");

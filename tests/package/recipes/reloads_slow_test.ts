@@ -47,7 +47,7 @@ process.exit();`;
 
 Deno.test("after edits that overlap, only the last one's member is open, and runs the job", async ({ step }) => {
   await using project = new Project();
-  await project.install(["typescript@^7"]);
+  await project.install(["typescript"]);
   project.write("env.mjs", "export const building = false, dev = true;");
   project.write("options.mjs", OPTIONS);
   project.write("report.mjs", "export const sendReport = () => globalThis.report();");

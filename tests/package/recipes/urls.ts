@@ -7,14 +7,16 @@
 import { assert, assertMatch } from "@std/assert";
 import { capture, LOOPBACK_ONLY } from "../../../support/base/process.ts";
 import { freePort, missingServer } from "../../../support/harness/servers.ts";
+import { oldest } from "../../../support/base/versions.ts";
+import { inFullRun } from "../../../support/base/full_run.ts";
 import { readExample } from "../../examples.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { startTlsPostgres, startTlsRedis } from "../../../support/harness/tls_servers.ts";
 import { Project } from "./project.ts";
 import { skipIf } from "../../tools.ts";
 
-const DRIVERS = ["pg@8", "postgres@3", "postgres4@npm:postgres@4", "ioredis@6", "redis@6"];
-const TOOLS = { esbuild: ["esbuild"], webpack: ["webpack@5"], next: ["next@16", "react@19", "react-dom@19"] };
+const DRIVERS = ["pg", "postgres", ...inFullRun(`oldest-postgres@npm:${oldest("postgres")}`), "ioredis", "redis"];
+const TOOLS = { esbuild: ["esbuild"], webpack: ["webpack"], next: ["next", "react", "react-dom"] };
 
 const BUNDLERS = {
   esbuild: (path) =>
@@ -87,7 +89,8 @@ export async function testUrls(runtimes: readonly string[][], tools: readonly (k
     await project.install([...DRIVERS, ...tools.flatMap((name) => TOOLS[name])]);
     project.write("main.mjs", 'import { run } from "./run.mjs"; run().catch((error) => console.log(String(error)));');
 
-    const uses = [[postgres], [postgres, "postgres"], [postgres, "postgres4"], [redis], [redis, "redis"]];
+    const older = inFullRun([postgres, "oldest-postgres"]);
+    const uses = [[postgres], [postgres, "postgres"], ...older, [redis], [redis, "redis"]];
     for (const runtime of runtimes) {
       for (const [url, driver] of uses) {
         await step(

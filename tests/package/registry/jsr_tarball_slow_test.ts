@@ -71,7 +71,7 @@ Deno.test("JSR's npm tarball: Node runs exec, and manifests once kubernetes-mode
     const exec = await cli("exec", ...alone, "--", "echo", "led");
     assertEquals([exec.code, exec.stdout], [0, "led\n"], exec.stderr);
   }
-  await install([...dependencies, "kubernetes-models@5"]);
+  await install([...dependencies, "kubernetes-models"]);
   const { stdout, stderr } = await manifests();
   assertStringIncludes(stdout, "kind: StatefulSet", stderr);
 });

@@ -32,7 +32,7 @@ function tableIn(kind: Kind): string {
 
 async function run({ address: { kind, url } }: Store, text: string, values: string[] = []): Promise<string[][]> {
   if (kind === "postgres") return await query(String(url), text, values);
-  const client = await (await import("npm:mysql2@^3/promise")).createConnection({ uri: url, rowsAsArray: true });
+  const client = await (await import("npm:mysql2@3/promise")).createConnection({ uri: url, rowsAsArray: true });
   const [rows] = await client.query(text.replaceAll(/\$\d/gu, "?"), values).finally(() => client.end());
   return Array.from(rows, (row) => row.map(String));
 }

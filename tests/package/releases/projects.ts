@@ -11,13 +11,14 @@ import { readConfig } from "../../../support/base/config.ts";
 import { cacheHome, lockFolder } from "../../../support/base/cache.ts";
 import { capture, LOOPBACK_ONLY, type RunResult } from "../../../support/base/process.ts";
 import { installPackages, installWith, linkPackages, PACKAGE } from "../../../support/harness/packages.ts";
+import { rowOf } from "../../../support/base/versions.ts";
 import { type Folder, temporaryFolder } from "../../repository_copy.ts";
 import { Child } from "../../../support/harness/child.ts";
 import { treeOf } from "./history.ts";
 
 /** The stores' drivers, and what the sources of the releases import. */
 export const FOR_MEMBERS = [
-  ...["pg@8", "ioredis@5", "mysql2@3", "mongodb@7", "@deno/kv@0.14", "@aws-sdk/client-s3@3"],
+  ...["pg", "ioredis", "mysql2", "mongodb", "@deno/kv", "@aws-sdk/client-s3"],
   ...["@logtape/logtape@2", "croner@11", "devalue@5", "@exodus/bytes@1"],
 ];
 /** The ms between two looks at a program's output. */
@@ -38,7 +39,8 @@ export interface Visitors {
 
 /** Installs these packages once for each machine, because they have thousands of files. Returns their `node_modules`. */
 async function sharedModules(packages: readonly string[]): Promise<string> {
-  const key = `${packages} until ${(await readConfig()).minimumDependencyAge}`;
+  const { minimumDependencyAge } = await readConfig();
+  const key = JSON.stringify([packages, packages.map(rowOf), minimumDependencyAge]);
   const folder = `${CACHE}/${createHash("sha256").update(key).digest("hex").slice(0, 16)}`;
   using _lock = await lockFolder(folder);
   if (!existsSync(`${folder}/installed`)) {

@@ -85,7 +85,7 @@ export class Stores implements AsyncDisposable {
 
 /** Runs statements on a connection of their own, and returns the rows of a single one. */
 export async function query(url: string, text: string, values: unknown[] = []): Promise<string[][]> {
-  const { default: pg } = await import("npm:pg@^8");
+  const { default: pg } = await import("npm:pg@8");
   const client = new pg.Client(url);
   await client.connect();
   try {
@@ -134,7 +134,7 @@ async function readPostgres(url: string): Promise<Contents> {
 
 async function openRedis(server: Server, number: number, { texts = {} }: Contents): Promise<Store> {
   const url = `${server.url}/${number}`;
-  const { Redis } = await import("npm:ioredis@^5");
+  const { Redis } = await import("npm:ioredis@6");
   const client = new Redis(url);
   for (const [key, text] of Object.entries(texts)) await client.set(key, text!);
   return {
@@ -148,7 +148,7 @@ async function openRedis(server: Server, number: number, { texts = {} }: Content
 }
 
 async function openMysql(server: Server, number: number, { columns, texts = {} }: Contents): Promise<Store> {
-  const client = await (await import("npm:mysql2@^3/promise")).createConnection({ uri: server.url, rowsAsArray: true });
+  const client = await (await import("npm:mysql2@3/promise")).createConnection({ uri: server.url, rowsAsArray: true });
   const rowsOf = async (text: string) => (await client.query(text))[0] as unknown as unknown[][];
   const table = `store_${number}.${TABLE}`;
   await client.query(`CREATE DATABASE store_${number}`);
@@ -167,7 +167,7 @@ async function openMysql(server: Server, number: number, { columns, texts = {} }
 }
 
 async function openMongodb(server: Server, number: number, { texts = {} }: Contents): Promise<Store> {
-  const { MongoClient } = await import("npm:mongodb@^7");
+  const { MongoClient } = await import("npm:mongodb@8");
   const url = new URL(`store_${number}`, server.url).href;
   const client = new MongoClient(url);
   const collection = client.db().collection<{ _id: string; text: string | null }>(TABLE);
@@ -182,7 +182,7 @@ async function openMongodb(server: Server, number: number, { texts = {} }: Conte
 }
 
 async function openS3({ host, port }: Server, number: number, { texts = {}, metadata }: Contents): Promise<Store> {
-  const { S3 } = await import("npm:@aws-sdk/client-s3@^3");
+  const { S3 } = await import("npm:@aws-sdk/client-s3@3");
   const config = {
     endpoint: `http://${host}:${port}`,
     region: "us-east-1",

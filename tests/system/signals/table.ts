@@ -7,6 +7,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { cpSync } from "node:fs";
 import type { Runtime } from "../../../support/base/runtimes.ts";
+import { oldest } from "../../../support/base/versions.ts";
 import { install, Running } from "../../package/releases/projects.ts";
 import { PACKAGE } from "../../../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../../repository_copy.ts";
@@ -143,8 +144,8 @@ const NO_CONTAINER = !(await capture(CONTAINER[0], [...CONTAINER.slice(1), "true
   "this user cannot create namespaces";
 
 const LIBRARIES = [
-  ...["signal-exit@4", "signal-exit3@npm:signal-exit@3", "when-exit@2", "close-with-grace@2", "@godaddy/terminus@4"],
-  ...["@nestjs/core@11", "@nestjs/common@11", "reflect-metadata@0.2", "rxjs@7", "vite@8"],
+  ...["signal-exit", `signal-exit3@npm:${oldest("signal-exit")}`, "when-exit", "close-with-grace", "@godaddy/terminus"],
+  ...["@nestjs/core", "@nestjs/common", "reflect-metadata", "rxjs", "vite"],
 ];
 
 /** Installs the program with a package, by default today's. */

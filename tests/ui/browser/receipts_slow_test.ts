@@ -1,7 +1,7 @@
 // deno-lint-ignore-file no-import-prefix
 /** What the page says of a command, and of its job afterwards, is true. */
 
-import pg from "npm:pg@^8";
+import pg from "npm:pg@8";
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
 import { capture, mustRun } from "../../../support/base/process.ts";

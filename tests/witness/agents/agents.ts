@@ -4,6 +4,8 @@
  * @module
  */
 
+import { oldest } from "../../../support/base/versions.ts";
+
 /** How an application starts an agent. */
 export interface Agent {
   /** The package that the preload binds to the name `agent`. */
@@ -18,12 +20,12 @@ export interface Agent {
 const INSTRUMENTED = ["Pg", "Knex", "MySQL2", "IORedis", "Redis", "MongoDB"];
 
 export const AGENT_PACKAGES = [
-  "dd-trace@5",
-  "@sentry/node@11",
-  "sentry10@npm:@sentry/node@10",
-  "@opentelemetry/api@^1.10",
-  "@opentelemetry/sdk-trace@3",
-  "@opentelemetry/context-async-hooks@3",
+  "dd-trace",
+  "@sentry/node",
+  `sentry10@npm:${oldest("@sentry/node")}`,
+  "@opentelemetry/api",
+  "@opentelemetry/sdk-trace",
+  "@opentelemetry/context-async-hooks",
   "@opentelemetry/exporter-trace-otlp-http",
   "@opentelemetry/instrumentation",
   ...INSTRUMENTED.map((name) => `@opentelemetry/instrumentation-${name.toLowerCase()}`),

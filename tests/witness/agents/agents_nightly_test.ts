@@ -9,7 +9,7 @@ import { reasonAgainstSandbox, runInSandbox } from "../../../support/kubernetes/
 import { serverTest } from "../support.ts";
 import { AGENT_PACKAGES } from "./agents.ts";
 
-const DRIVERS = ["pg@8", "postgres@3", "knex@3", "mysql2@3", "ioredis@5", "redis@5", "mongodb@6"];
+const DRIVERS = ["pg", "postgres", "knex", "mysql2", "ioredis", "redis", "mongodb"];
 
 await serverTest(
   ["postgres", "mariadb", "redis", "mongodb"],

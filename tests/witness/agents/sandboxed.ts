@@ -6,7 +6,7 @@
  * @module
  */
 
-import mysql2 from "npm:mysql2@^3/promise";
+import mysql2 from "npm:mysql2@3/promise";
 import { Buffer } from "node:buffer";
 import { networkInterfaces, tmpdir } from "node:os";
 import { unzipSync } from "node:zlib";

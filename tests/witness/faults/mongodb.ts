@@ -8,7 +8,7 @@ import { mongodb } from "../../../src/witness/mongodb.ts";
 import { startMongodb, stepUp } from "../../../support/harness/mongodb_servers.ts";
 import { NO_PROOFS, PASSWORD, type Seat, type Store } from "./store.ts";
 
-const driver = await import("npm:mongodb@^7");
+const driver = await import("npm:mongodb@8");
 
 /** Without `directConnection`, the driver would learn the server's own address, and go round the relay. */
 const urlOf = ({ authority, name }: Seat): string => `mongodb://${authority}/${name}?directConnection=true`;

@@ -6,7 +6,7 @@
 
 import { postgres } from "../../../src/witness/postgres.ts";
 import { type Server, startPgBouncer, startPostgres } from "../../../support/harness/servers.ts";
-import { openClient, openPool, pg, postgres3, postgres4 } from "../postgres_clients.ts";
+import { openClient, openPool, pg, postgresJs } from "../postgres_clients.ts";
 import { type Client, type Fault, NO_PROOFS, type Opened, PASSWORD, type Seat, type Store } from "./store.ts";
 
 const SETTINGS = "SELECT current_setting('lock_timeout') AS locks, current_setting('statement_timeout') AS statements";
@@ -67,7 +67,7 @@ export const POSTGRES: Store = {
   needs: ["postgres"],
   clients: {
     "URL with pg": byUrl(pg),
-    "URL with postgres.js": { ...byUrl(postgres4), isNightly: true },
+    "URL with postgres.js": { ...byUrl(postgresJs), isNightly: true },
     "pg Pool": POOL,
     "pg Client": {
       isShared: true,
@@ -79,9 +79,9 @@ export const POSTGRES: Store = {
     "postgres.js": {
       lendsIn: ["full"],
       open(seat) {
-        const sql = postgres3(urlOf(seat), { max: 1 });
+        const sql = postgresJs(urlOf(seat), { max: 1 });
         return {
-          witness: postgres(sql, { ...NO_PROOFS, schema: seat.name, driver: postgres3 }),
+          witness: postgres(sql, { ...NO_PROOFS, schema: seat.name, driver: postgresJs }),
           use: async () => [...await sql.unsafe(SETTINGS)],
           end: () => sql.end({ timeout: 0 }),
         };
@@ -94,7 +94,7 @@ export const POSTGRES: Store = {
 export const PGBOUNCER: Store = {
   name: "PgBouncer",
   needs: ["postgres", "pgbouncer"],
-  clients: { "URL with postgres.js": byUrl(postgres3), "pg Pool": { ...POOL, isNightly: true } },
+  clients: { "URL with postgres.js": byUrl(postgresJs), "pg Pool": { ...POOL, isNightly: true } },
   async start(stack, names) {
     const { primary, standby, faults, sessions } = await startPair(stack, names);
     const start = async (server: Server, password: string, max_client_conn = "600") => {

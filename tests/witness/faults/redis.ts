@@ -6,7 +6,7 @@
 
 import { redis, type RedisClient } from "../../../src/witness/redis.ts";
 import { freePort, startRedis, startSentinel } from "../../../support/harness/servers.ts";
-import { connect, io, ioredis6, redis6 } from "../redis_clients.ts";
+import { connect, io, ioredis, nodeRedis } from "../redis_clients.ts";
 import { eventually } from "../support.ts";
 import {
   type Client,
@@ -49,7 +49,7 @@ async function startOne(stack: AsyncDisposableStack, names: readonly string[], s
   await Deno.writeTextFile(aclfile, users.join(""));
 
   const primary = stack.use(await startRedis({ settings: { aclfile, ...settings } }));
-  const admin = stack.use(await io(new ioredis6.Redis(primary.url, { password: PASSWORD })));
+  const admin = stack.use(await io(new ioredis.Redis(primary.url, { password: PASSWORD })));
   await admin.ping();
   const wrongPassword: Fault = async ({ name }) => {
     await admin.acl("SETUSER", name, "resetpass", ">other");
@@ -69,14 +69,14 @@ export const REDIS: Store = {
   needs: ["redis"],
   without: ["lockedRows", "lockedTable"],
   clients: {
-    "URL with ioredis": byUrl(ioredis6),
-    "URL with node-redis": { ...byUrl(redis6), isNightly: true },
-    "ioredis": byClient(({ authority }) => io(new ioredis6.Redis(`redis://${authority}`))),
-    "node-redis": byClient(({ authority }) => connect(redis6.createClient({ url: `redis://${authority}` }))),
+    "URL with ioredis": byUrl(ioredis),
+    "URL with node-redis": { ...byUrl(nodeRedis), isNightly: true },
+    "ioredis": byClient(({ authority }) => io(new ioredis.Redis(`redis://${authority}`))),
+    "node-redis": byClient(({ authority }) => connect(nodeRedis.createClient({ url: `redis://${authority}` }))),
     "ioredis with Sentinel": byClient(
       (seat, { sentinel }) =>
         io(
-          new ioredis6.Redis({ ...loginOf(seat), name: "primary", sentinels: [at(sentinel!)], natMap: () => at(seat) }),
+          new ioredis.Redis({ ...loginOf(seat), name: "primary", sentinels: [at(sentinel!)], natMap: () => at(seat) }),
         ),
       "replica",
     ),
@@ -87,7 +87,7 @@ export const REDIS: Store = {
     // Its administrator takes the one connection.
     const full = await startOne(stack, names, { maxclients: "1" });
     const sentinel = stack.use(await startSentinel(first.primary));
-    await using watcher = await io(new ioredis6.Redis(sentinel.url));
+    await using watcher = await io(new ioredis.Redis(sentinel.url));
     await watcher.call("SENTINEL", "SET", "primary", "auth-pass", PASSWORD);
     return {
       ...first,
@@ -108,13 +108,13 @@ export const REDIS_CLUSTER: Store = {
   without: ["lockedRows", "lockedTable", "replica", "full"],
   clients: {
     "ioredis": byClient((seat) =>
-      io(new ioredis6.Cluster([at(seat)], { redisOptions: loginOf(seat), natMap: () => at(seat) }))
+      io(new ioredis.Cluster([at(seat)], { redisOptions: loginOf(seat), natMap: () => at(seat) }))
     ),
     "node-redis": {
       isNightly: true,
       ...byClient((seat) =>
         connect(
-          redis6.createCluster({
+          nodeRedis.createCluster({
             rootNodes: [{ socket: at(seat) }],
             defaults: loginOf(seat),
             nodeAddressMap: () => at(seat),

@@ -15,8 +15,6 @@ import { LocalProcesses, type Logged, type Runner } from "./local_processes.ts";
 export const BRISK = { ...QUICK, outage: 600_000 };
 /** No test lasts for a lease either. */
 const ENDLESS = { interval: 100, timeout: 60_000, outage: 600_000 };
-/** In Bun, the daemon of PM2 6 can crash if an instance takes over 500 ms to listen: it reports it as online twice. */
-export const PM2_PACKAGE = "pm2@^7.0.4";
 const PM2 = "node_modules/pm2/bin/pm2";
 
 type Scene = (installed: string, runner: Runner) => Promise<unknown>;

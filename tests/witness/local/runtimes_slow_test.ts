@@ -2,11 +2,11 @@
 
 import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../../support/base/runtimes.ts";
-import { assertNoWait, isInEveryRuntime, PM2_PACKAGE, pm2Scene, testMembers } from "./member_scenes.ts";
+import { assertNoWait, isInEveryRuntime, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, type Runner } from "./local_processes.ts";
 
-const installed = await install(PM2_PACKAGE);
+const installed = await install("pm2");
 const bun = await fetchRuntime("Bun", "1", OUTPUT);
 const runners: Runner[] = [DENO, { name: "Bun", command: [bun.program] }];
 

@@ -7,7 +7,7 @@ import { missingServer, startPostgres } from "../../../support/harness/servers.t
 import { BRISK } from "./member_scenes.ts";
 import { DENO, install, LocalProcesses, NODE } from "./local_processes.ts";
 
-const installed = await install("pg@^8");
+const installed = await install("pg");
 const NAME = "a".repeat(16);
 const STORE = { isStore: true, name: NAME };
 

@@ -118,7 +118,7 @@ const SCENES = {
 
 Deno.test(skipIf(await missingWine() ?? await missingServer("postgres"), "Windows, under Wine"), async (t) => {
   const installed = await install();
-  await installWith(installed, await currentNpm(), ["pg@^8"]);
+  await installWith(installed, await currentNpm(), ["pg"]);
   await using wine = await startWine();
   for (const [name, scene] of Object.entries(SCENES)) {
     await t.step(name, async () => {

@@ -12,9 +12,9 @@ import type { RunningStore, Subject } from "./subject.ts";
 function witnessesOn(url: string): Pick<RunningStore, "url" | "byUrl" | "byClient"> {
   return {
     url,
-    byUrl: async () => mongodb(url, { proofs: false, driver: await import("npm:mongodb@^7") }),
+    byUrl: async () => mongodb(url, { proofs: false, driver: await import("npm:mongodb@8") }),
     async byClient() {
-      const { MongoClient } = await import("npm:mongodb@^7");
+      const { MongoClient } = await import("npm:mongodb@8");
       const client = await new MongoClient(url).connect();
       return { witness: mongodb(client, { proofs: false }), [Symbol.asyncDispose]: () => client.close() };
     },

@@ -13,9 +13,9 @@ function running(server: Server): RunningStore {
   const { url } = server;
   return {
     url,
-    byUrl: async () => mysql(url, { proofs: false, driver: await import("npm:mysql2@^3") }),
+    byUrl: async () => mysql(url, { proofs: false, driver: await import("npm:mysql2@3") }),
     async byClient() {
-      const pool = (await import("npm:mysql2@^3/promise")).createPool(url);
+      const pool = (await import("npm:mysql2@3/promise")).createPool(url);
       return { witness: mysql(pool, { proofs: false }), [Symbol.asyncDispose]: () => pool.end() };
     },
     async restart() {

@@ -13,7 +13,7 @@ import {
 } from "../../../support/harness/servers.ts";
 import { local, postgres, redis } from "../../../src/witness/mod.ts";
 import { openPool, pg } from "../postgres_clients.ts";
-import { io, ioredis6 } from "../redis_clients.ts";
+import { io, ioredis } from "../redis_clients.ts";
 import type { RunningStore, Subject } from "./subject.ts";
 
 const NO_PROOFS = { proofs: false };
@@ -49,9 +49,9 @@ export const REDIS: Subject = {
     const server = await startRedis({ settings: DURABLE_REDIS });
     return {
       ...onServer(server),
-      byUrl: () => Promise.resolve(redis(server.url, { ...NO_PROOFS, driver: ioredis6 })),
+      byUrl: () => Promise.resolve(redis(server.url, { ...NO_PROOFS, driver: ioredis })),
       async byClient() {
-        const client = await io(new ioredis6.Redis(server.url));
+        const client = await io(new ioredis.Redis(server.url));
         return { witness: redis(client, NO_PROOFS), [Symbol.asyncDispose]: client[Symbol.asyncDispose] };
       },
     };

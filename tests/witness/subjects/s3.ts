@@ -13,7 +13,7 @@ export const MINIO: Subject = {
   name: "MinIO",
   missing: () => missingServer("minio"),
   async start() {
-    const driver = await import("npm:@aws-sdk/client-s3@^3");
+    const driver = await import("npm:@aws-sdk/client-s3@3");
     const server = await startMinio();
     return {
       url: server.url,

@@ -1,6 +1,6 @@
 module democracy/bench/peers
 
-go 1.22
+go 1.27.0
 
 require (
 	github.com/hashicorp/memberlist v0.5.3

@@ -1,6 +1,6 @@
 module elector
 
-go 1.22
+go 1.27.0
 
 require k8s.io/client-go v0.23.17
 

@@ -1,6 +1,7 @@
 // CommonJS projects with their default settings: Jest, and a Node that cannot require an ES module.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { it } from "node:test";
@@ -93,7 +94,7 @@ test("the command runs, and loads its parts on demand", async () => {
 /** The tests that need no socket, with Jest's fake timers installed before the package loads. */
 const WITH_FAKE_TIMERS = `jest.useFakeTimers();${JEST_TESTS.match(/^.*?(?=test\.each)/s)[0]}`;
 
-for (const jest of ["jest29", "jest"]) {
+for (const jest of ["oldest-jest", "jest"].filter((name) => existsSync(join(cwd, "node_modules", name)))) {
   it(`${jest} loads and runs every entry without configuration`, async () => {
     await writeFile(join(cwd, "entries.test.js"), JEST_TESTS);
     await writeFile(join(cwd, "fake_timers.test.js"), WITH_FAKE_TIMERS);

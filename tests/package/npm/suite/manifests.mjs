@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { readdirSync } from "node:fs";
 
 const ARGS = ["manifests", "--name", "app", "--image", "registry.example/app:1", "--secret-name", "s"];
 
@@ -15,10 +16,11 @@ function run(folder, ...args) {
   });
 }
 
-for (const major of [4, 5]) {
+for (const project of readdirSync(import.meta.dirname).filter((name) => /^operator\d/.test(name))) {
+  const major = project.slice("operator".length);
   test(`manifests are printed where kubernetes-models ${major} is installed`, async () => {
     const flags = ["--witness=false", "--lease", "--secret-name", "app-secret"];
-    const { code, stdout, stderr } = await run(`operator${major}`, ...ARGS, ...flags);
+    const { code, stdout, stderr } = await run(project, ...ARGS, ...flags);
     assert.equal(code, 0, stderr);
     assert.deepEqual([...stdout.matchAll(/^kind: (.*)$/gm)].map(([, kind]) => kind), [
       "ServiceAccount",

@@ -1,7 +1,7 @@
 /** The recipe of docs/edited-schedules.md, on Postgres with three replicas. */
 
 import { assert, assertEquals, assertNotEquals, assertRejects } from "@std/assert";
-import pg from "npm:pg@^8";
+import pg from "npm:pg@8";
 import { docBlock } from "../../../../support/harness/doc_pages.ts";
 import { freeAddresses } from "../../../../support/harness/addresses.ts";
 import { missingServer, startPostgres } from "../../../../support/harness/servers.ts";
@@ -253,7 +253,7 @@ Deno.test({
     await pool.query(table);
 
     await using project = new Project();
-    await project.install(["pg@^8"]);
+    await project.install(["pg"]);
     project.add(recipe);
     project.write("replica.mjs", await Deno.readTextFile(new URL("replica.mjs", import.meta.url)));
     // Only times change: the tick, the wait of a deploy, and in one scene a row's limit.

@@ -8,16 +8,16 @@ import { docBlock } from "../../../../support/harness/doc_pages.ts";
 import { GATED, LISTEN, ORIGIN, USUAL } from "./service.ts";
 
 export const PACKAGES = [
-  "express@^5",
-  "cookie-session@^2",
-  "fastify@^5",
-  "hono@^5",
-  "@hono/node-server@^2",
-  "koa@^3",
-  "koa-mount@^4",
-  "@koa/bodyparser@^6",
+  "express",
+  "cookie-session",
+  "fastify",
+  "hono",
+  "@hono/node-server",
+  "koa",
+  "koa-mount",
+  "@koa/bodyparser",
   ...USUAL.packages,
-  ...["@fastify/compress@^8", "@fastify/cors@^11", "@koa/cors@^5", "koa-compress@^5"],
+  ...["@fastify/compress", "@fastify/cors", "@koa/cors", "koa-compress"],
 ];
 
 export const SNIPPETS = {

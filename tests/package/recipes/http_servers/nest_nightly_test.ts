@@ -53,7 +53,7 @@ Deno.test("the NestJS snippet of docs/http-servers.md", async (t) => {
   await using service = new Service();
   const { dependencies } = JSON.parse(readExample("nestjs/package.json"));
   const packages = Object.entries(dependencies).map((each) => each.join("@"));
-  await service.prepare([...packages, ...USUAL.packages, "typescript@^7", "@types/node@^26"]);
+  await service.prepare([...packages, ...USUAL.packages, "typescript", "@types/node"]);
   service.write("tsconfig.json", readExample("nestjs/tsconfig.json"));
   service.add(MODULE, await docBlock("ts", "// server_nest.ts") + OBSERVE);
   service.edit("server_nest.ts", ...LISTEN);

@@ -15,7 +15,7 @@ import { GATED, ORIGIN, Service } from "./service.ts";
 
 Deno.test("the Next.js snippets of docs/http-servers.md", async (t) => {
   await using service = new Service();
-  await service.prepare(["next@^16", "react@^19", "react-dom@^19"]);
+  await service.prepare(["next", "react", "react-dom"]);
   service.write("next.config.mjs", readExample("next/next.config.mjs"));
   service.edit("next.config.mjs", "output:", 'basePath: "/shop", output:');
   const route = await docBlock("js", "// app/orders/route.js");

@@ -27,7 +27,7 @@ export const MIRROR_IN_EXPRESS = [
 export const ORIGIN = "https://shop.example";
 /** The usual middleware of Express, and two cookies, as arguments of `app.use`. */
 export const USUAL = {
-  packages: ["compression@^1", "cors@^2"],
+  packages: ["compression", "cors"],
   middleware: `(await import("compression")).default(), (await import("cors")).default({ origin: true }),
     (_, response, next) => (response.cookie("language", "en").cookie("theme", "dark"), next())`,
 };

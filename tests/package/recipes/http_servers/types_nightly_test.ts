@@ -6,7 +6,7 @@ import { Project } from "../project.ts";
 import { PACKAGES } from "./middleware.ts";
 
 const PAGE = "docs/http-servers.md";
-const TYPES = ["node@^26", "express@^5", "cookie-session@^2", "koa@^3", "koa-mount@^4"].map((name) => `@types/${name}`);
+const TYPES = ["node", "express", "cookie-session", "koa", "koa-mount"].map((name) => `@types/${name}`);
 const USER_CODE = `import type { LeadContext } from "@polis/democracy";
   export declare function saveOrder(order: unknown, lead: LeadContext): Promise<{ id: number }>;
   export declare function checkOrder(order: unknown): { item: string };
@@ -24,7 +24,7 @@ const typed = (name) => name.replace(/js$/u, "ts");
 
 Deno.test("the snippets of docs/http-servers.md compile strictly, with the types that the page gives", async () => {
   await using project = new Project();
-  await project.install([...PACKAGES, ...TYPES, "next@^16", "typescript@^7"]);
+  await project.install([...PACKAGES, ...TYPES, "next", "typescript"]);
   const snippets = (await docBlocks()).filter(({ path, language }) => path === PAGE && language === "js");
   assertEquals(snippets.length, 9);
   const others = [await docBlock("js", "// democracy.mjs"), await docBlock("ts", "// global.d.ts")];

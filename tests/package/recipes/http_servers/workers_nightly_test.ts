@@ -53,7 +53,7 @@ async function assertDeploys(service, server, replace) {
 
 Deno.test("the worker snippet of docs/http-servers.md", async (t) => {
   await using service = new Service();
-  await service.prepare(["express@^5", "pm2@^7.0.4", ...USUAL.packages]);
+  await service.prepare(["express", "pm2", ...USUAL.packages]);
   service.add(PRIMARY);
   const snippet = await docBlock("js", "// server_worker.mjs");
   function writeWorker() {

@@ -14,7 +14,7 @@ export interface Move {
 }
 
 /** What all but NestJS need. */
-export const PACKAGES = ["node-cron@^4.6", "pg@^8", "redlock@5.0.0-beta.2", "ioredis@^5"];
+export const PACKAGES = ["node-cron", "pg", "redlock@5.0.0-beta.2", "ioredis"];
 
 /** A starved member must not lose its lease, because a lost run is rightly repeated. */
 const OPTIONS = `import { Democracy } from "@polis/democracy";

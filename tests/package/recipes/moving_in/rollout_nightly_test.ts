@@ -14,7 +14,7 @@ const assertDoubles = (scene) => assertRejects(() => scene, Error, "Two replicas
 
 Deno.test("from a scheduler", async (t) => {
   await using project = new Project();
-  await project.install([...PACKAGES, "@nestjs/common@^11", "@nestjs/core@^11", "@nestjs/schedule@^12"]);
+  await project.install([...PACKAGES, "@nestjs/common", "@nestjs/core", "@nestjs/schedule"]);
   for (const [name, { old, recipe }] of [["node-cron", NODE_CRON], ["@nestjs/schedule", NEST]]) {
     const play = (source, options) => moveSchedule(project, { old: compile(old), recipe: compile(source) }, options);
     const unguarded = recipe.replace("if (at < MOVED_AT) return;", "");

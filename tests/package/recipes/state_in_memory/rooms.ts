@@ -60,7 +60,7 @@ export class Rooms extends Service {
   /** Installs the programs, and creates their table in the database at `url`. */
   async prepareFor(url) {
     this.#url = url;
-    await this.prepare(["express@^5", "hono@^5", "@hono/node-server@^2", "pg@^8", "ws@^8"]);
+    await this.prepare(["express", "hono", "@hono/node-server", "pg", "ws"]);
     this.edit("democracy.mjs", "metadata: {", "metadata: { socketUrl: `ws://127.0.0.1:${process.env.PORT}`,");
     const hono = await docBlock("js", "// rooms_hono.mjs");
     this.add(hono, await docBlock("js", "// rooms_store.mjs"));

@@ -38,7 +38,7 @@ const PROGRAM = `import express from "express";
 
 Deno.test("choose needs no annotation in Express, and leadOf gives a shard", async () => {
   await using project = new Project();
-  await project.install(["typescript@^7", "@types/node@^26", "@types/express@^5", "hono@^5"]);
+  await project.install(["typescript", "@types/node", "@types/express", "hono"]);
   project.write("rooms.ts", PROGRAM);
   const flags = ["--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "--target", "es2022"];
   await project.node("node_modules/typescript/bin/tsc", ...flags, "rooms.ts");

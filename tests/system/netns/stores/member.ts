@@ -47,19 +47,19 @@ const APART = { proofs: false };
 const ignore = (): void => {};
 const DRIVERS: Record<Driver, (url: string) => Promise<Store>> = {
   async pg(connectionString) {
-    const pool = new (await import("npm:pg@^8")).default.Pool({ connectionString, max: 1 }).on("error", ignore);
+    const pool = new (await import("npm:pg@8")).default.Pool({ connectionString, max: 1 }).on("error", ignore);
     return { witness: postgres(pool, APART), pool, end: () => pool.end() };
   },
   async postgres(url) {
-    const sql = (await import("npm:postgres@^3")).default(url, { onnotice: ignore });
+    const sql = (await import("npm:postgres@4")).default(url, { onnotice: ignore });
     return { witness: postgres(sql, APART), end: () => sql.end() };
   },
   async ioredis(url) {
-    const client = new (await import("npm:ioredis@^6")).Redis(url).on("error", ignore);
+    const client = new (await import("npm:ioredis@6")).Redis(url).on("error", ignore);
     return { witness: redis(client, APART), end: () => client.quit() };
   },
   async redis(url) {
-    const client = await (await import("npm:redis@^6")).createClient({ url }).on("error", ignore).connect();
+    const client = await (await import("npm:redis@6")).createClient({ url }).on("error", ignore).connect();
     return { witness: redis(client, APART), end: () => client.close() };
   },
 };
