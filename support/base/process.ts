@@ -6,6 +6,7 @@
 
 import { fileURLToPath } from "node:url";
 import { sendSignal } from "./signals.ts";
+import { ownDescendants } from "./descendants.ts";
 
 /** The repository root, without a trailing slash. */
 export const ROOT: string = fileURLToPath(new URL("../..", import.meta.url)).replace(/[\\/]$/, "");
@@ -131,6 +132,7 @@ export function follow(
   take: (text: string, stream: "stdout" | "stderr") => void,
 ): Followed {
   forwardSignals();
+  ownDescendants();
   const detached = Deno.build.os !== "windows";
   const child = new Deno.Command(program, {
     args: [...args],

@@ -15,6 +15,14 @@ import { skipIf } from "../tools.ts";
 const LINUX = Deno.build.os !== "linux" && "needs Linux";
 const FOREVER = "new Promise((resolve) => setTimeout(resolve, 600_000))";
 
+function hasEnded(pid) {
+  try {
+    return /^State:\s+Z/mu.test(Deno.readTextFileSync(`/proc/${pid}/status`));
+  } catch {
+    return true;
+  }
+}
+
 /** Runs a test file. Its output is kept back, because it has failures on purpose. */
 async function runSource(source, { limit = 120_000, ...options } = {}) {
   using folder = temporaryFolder();
@@ -51,13 +59,7 @@ Deno.test(skipIf(LINUX, "runner: a test that hangs or spins fails alone, and its
     "skipped some: lacks",
   ]);
   const [, pid] = /child (\d+)/u.exec(output);
-  await until("the child has ended", () => {
-    try {
-      return /^State:\s+Z/mu.test(Deno.readTextFileSync(`/proc/${pid}/status`));
-    } catch {
-      return true;
-    }
-  });
+  await until("the child has ended", () => hasEnded(pid));
 });
 
 Deno.test("runner: a file that hangs outside its tests is killed", async () => {
@@ -118,6 +120,37 @@ Deno.test(skipIf(LINUX, "task: an interrupted run names its file"), async () => 
   assertEquals((await task.ended).code, 143);
   assertMatch(output, /INTERRUPTED .*some_test\.ts\n$/u);
 });
+
+/** Starts a child in a session of its own, and a daemon whose parent has ended. */
+const LEAVES_PROCESSES = `Deno.test("leaves", () => {
+  const script = "(setsid sleep 600 & echo left $!); echo left $$; exec sleep 600";
+  START;
+  return ${FOREVER};
+});`;
+
+for (const signal of ["SIGINT", "SIGKILL"]) {
+  for (const hasRunner of [true, false]) {
+    const name = `${hasRunner ? "task" : "a plain deno test"}: the processes of a test end when it gets ${signal}`;
+    Deno.test(skipIf(LINUX, name), async () => {
+      using folder = temporaryFolder();
+      const file = `${folder.cwd}/some_slow_test.ts`;
+      const helper = `import { follow, print } from "${import.meta.resolve("../../support/base/process.ts")}";`;
+      const start = hasRunner
+        ? 'new Deno.Command("sh", { args: ["-c", script], detached: true }).spawn()'
+        : 'follow("sh", ["-c", script], {}, print)';
+      await Deno.writeTextFile(file, helper + LEAVES_PROCESSES.replace("START", start));
+      const args = hasRunner ? [...TASK, file] : ["test", "-A", "--no-check", file];
+      let output = "";
+      const run = follow(Deno.execPath(), args, {}, (text) => output += text);
+      const pids = () => output.match(/(?<=left )\d+(?=\n)/gu) ?? [];
+      await until("both run", () => pids().length === 2, 120_000);
+      assertEquals(pids().filter(hasEnded), []);
+      Deno.kill(run.pid, signal);
+      await until("both have ended", () => pids().every(hasEnded), 60_000);
+      await run.ended;
+    });
+  }
+}
 
 Deno.test("task: --failed repeats only the last run's failed files, and a run lists its dearest", async () => {
   using folder = temporaryFolder();

@@ -6,6 +6,7 @@
 
 import { readLines } from "../../harness/lines.ts";
 import { sendSignal } from "../../base/signals.ts";
+import { ownDescendants } from "../../base/descendants.ts";
 import type { Template } from "./templates.ts";
 
 /** A time in which a pod did something, in Unix ms. */
@@ -91,7 +92,7 @@ export class Pod {
       const child = this.#child = new Deno.Command(program, {
         args,
         clearEnv: true,
-        env: { PATH: Deno.env.get("PATH") ?? "", ...identity, ...this.template.env },
+        env: { PATH: Deno.env.get("PATH") ?? "", ...ownDescendants(), ...identity, ...this.template.env },
         // Linux then schedules it apart from the others, like a container.
         detached: true,
         stdin: "null",

@@ -11,6 +11,7 @@ import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
 import { currentNpm } from "../../../scripts/build_npm.ts";
+import { ownDescendants } from "../../../support/base/descendants.ts";
 import { copyExample } from "../../examples.ts";
 import { installWith } from "../../../support/harness/packages.ts";
 import { capture, LOOPBACK_ONLY, mustRun, ROOT } from "../../../support/base/process.ts";
@@ -98,7 +99,7 @@ export class Project implements AsyncDisposable {
 
   /** Starts a program in its own process group. */
   start([program, ...args]: readonly string[], variables: Record<string, string> = {}): ChildProcess {
-    const env = { ...process.env, ...this.#env, ...variables };
+    const env = { ...process.env, ...ownDescendants(), ...this.#env, ...variables };
     const child = spawn(program!, args, { cwd: this.folder, env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => this.output += chunk);
     this.#started.set(child, once(child, "close"));
