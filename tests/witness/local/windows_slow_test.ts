@@ -1,9 +1,9 @@
-/** The library in Node for Windows. A wait for an `outage` fails each scene. */
+/** The library, lowered to Node 22 for Windows. A wait for an `outage` fails each scene. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync, readdirSync } from "node:fs";
 import { currentNpm } from "../../../scripts/build_npm.ts";
-import { installWith } from "../../../support/harness/packages.ts";
+import { installWith, PACKAGE } from "../../../support/harness/packages.ts";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { BRISK } from "./member_scenes.ts";
@@ -12,7 +12,7 @@ import { install, LocalProcesses, NODE } from "./local_processes.ts";
 import { mustRun } from "../../../support/base/process.ts";
 import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { skipIf } from "../../tools.ts";
-import { missingWine, startWine, type Wine } from "./wine.ts";
+import { lower, missingWine, startWine, type Wine } from "./wine.ts";
 
 /** Only Linux appends atomically, so the programs log to their standard output. */
 const TO_STDOUT = { log: 1 };
@@ -118,7 +118,8 @@ const SCENES = {
 
 Deno.test(skipIf(await missingWine() ?? await missingServer("postgres"), "Windows, under Wine"), async (t) => {
   const installed = await install();
-  await installWith(installed, await currentNpm(), ["pg"]);
+  await installWith(installed, await currentNpm(), ["pg", "core-js"]);
+  await lower(installed, "package", `${PACKAGE}/dist`);
   await using wine = await startWine();
   for (const [name, scene] of Object.entries(SCENES)) {
     await t.step(name, async () => {
