@@ -7,6 +7,7 @@
 import type { Democracy } from "../api/democracy.ts";
 import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
+import { requireRuntime } from "../base/runtime.ts";
 import { isMember, type PageStore } from "./board.ts";
 import { type NodeRequest, type NodeResponse, pageRequestOf, sendTo } from "./node_http.ts";
 import { Site } from "./site.ts";
@@ -68,6 +69,7 @@ export interface Page {
  * ```
  */
 export function page(source: Democracy | PageStore, options: PageOptions = {}): Page {
+  requireRuntime("create the page");
   checkSource(source);
   const site = new Site(source, hasActionsIn(options));
   function handle(request: Request | NodeRequest, response?: NodeResponse, next?: (error?: unknown) => void): unknown {

@@ -52,8 +52,7 @@ export function excusedUntil(
   const last = lastRunOf(record);
   if (last?.isCancelled && last.outcome === "running") return 0;
   const endedAt = last?.isCancelled ? last.lostAt ?? last.startedAt + (last.duration ?? 0) : 0;
-  // An operator's clock may be far ahead.
-  // A schedule may take this long to go on after a cancel, because every member must first read the command.
+  // Every member must first read the command. An operator's clock may be far ahead.
   if ([cancelledAt, endedAt].some((time) => Math.abs(now - time) < COMMANDS_STALE)) return now;
   return needsEachFiring ? 0 : endedAt;
 }
