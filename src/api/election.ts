@@ -61,6 +61,7 @@ export interface Election {
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` cancels the wait and aborts the signal passed to `work`.
    * @returns The result of `work`.
+   * @throws {TypeError} If an option is unknown.
    * @throws {ClosedError} If the member's close has begun before it leads.
    */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result>;
