@@ -13,6 +13,8 @@ const HOSTILE = {
   remaining: 0,
   leader: { id: "m1\nm2 at 10.0.0.9:1 leads", source: "127.0.0.1:2", token: 1, since: "\x07" },
   members: [{ id: "m1\r*", source: "\u2028", weight: 1, eligible: true, voter: true, leader: true }],
+  quorum: { needed: 1, reachable: 1, voters: [], why: null },
+  elections: [],
 };
 
 Deno.test("status escapes the response", async () => {
@@ -21,7 +23,11 @@ Deno.test("status escapes the response", async () => {
     const text = await runCli(["status", address]);
     assertEquals(text.code, 0);
     const lines = text.stdout.split("\n");
-    assertEquals(lines.length, 4, `a line for itself, the leader and the member: ${JSON.stringify(text.stdout)}`);
+    assertEquals(
+      lines.length,
+      5,
+      `a line for itself, the leader, the voters and the member: ${JSON.stringify(text.stdout)}`,
+    );
     for (const line of lines) assert(isPrintable(line), JSON.stringify(line));
     const json = await runCli(["status", address, "--json"]);
     assert(isPrintable(json.stdout.trimEnd()));

@@ -6,7 +6,6 @@
 
 import { assert, assertStringIncludes } from "@std/assert";
 import { existsSync, mkdirSync } from "node:fs";
-import { relative } from "node:path";
 import config from "../../deno.json" with { type: "json" };
 import { capture } from "../../support/base/process.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
@@ -23,16 +22,7 @@ export class DenoProject implements Disposable {
   readonly cwd = this.#folders.use(temporaryFolder()).cwd;
   readonly #clone = this.#folders.use(repositoryCopy()).cwd;
   readonly #home = this.#folders.use(temporaryFolder()).cwd;
-  readonly #program: string;
-  readonly #env: Record<string, string>;
-
-  /** `older` is the path of another Deno. It gets its own cache, whose format differs between versions. */
-  constructor(older?: string) {
-    this.#program = older ?? Deno.execPath();
-    this.#env = older
-      ? { DENO_DIR: `${this.#home}/cache`, DENO_TLS_CA_STORE: "mozilla,system" }
-      : { DENO_DIR: denoDir };
-  }
+  readonly #env = { DENO_DIR: denoDir };
 
   /** Writes the project's own files and the README's server, and installs the project's own packages. */
   async create({ hasManifest = false, settings = {} } = {}): Promise<void> {
@@ -53,7 +43,7 @@ export class DenoProject implements Disposable {
   /** Adds the entries of a JSON text to `deno.json`. */
   configure(text: string): void {
     const before = JSON.parse(Deno.readTextFileSync(`${this.cwd}/deno.json`));
-    const added = JSON.parse(text.replace(CLONE, this.#clone).replace("../democracy", relative(this.cwd, this.#clone)));
+    const added = JSON.parse(text.replace(CLONE, this.#clone));
     this.write("deno.json", JSON.stringify({ ...before, ...added, imports: { ...before.imports, ...added.imports } }));
   }
 
@@ -69,7 +59,7 @@ export class DenoProject implements Disposable {
   /** Runs Deno, which must succeed, and returns its output. */
   async deno(line: string): Promise<string> {
     const options = { cwd: this.cwd, env: this.#env, timeout: 280_000 };
-    const { ok, stdout, stderr } = await capture(this.#program, line.replace(CLONE, this.#clone).split(" "), options);
+    const { ok, stdout, stderr } = await capture(Deno.execPath(), line.replace(CLONE, this.#clone).split(" "), options);
     assert(ok, `"deno ${line}" should succeed: ${stdout}${stderr.slice(-2000)}`);
     return stdout;
   }
@@ -81,18 +71,18 @@ export class DenoProject implements Disposable {
     if (existsSync(`${Deno.env.get("HOME")}/.npmrc`)) {
       await Deno.copyFile(`${Deno.env.get("HOME")}/.npmrc`, `${this.#home}/.npmrc`);
     }
-    await using child = new Child([this.#program, ...line.split(" ")], { cwd: this.cwd, env });
+    await using child = new Child([Deno.execPath(), ...line.split(" ")], { cwd: this.cwd, env });
     const hasLeader = () => /^(The leader is (?!nobody)|I work)/mu.test(child.stdout);
     await until("there is a leader", () => hasLeader() || child.isOver, 120_000);
     assert(hasLeader(), child.stderr);
   }
 
   /** The project's own imports and the README's server must work before and after `deno install`. */
-  async assertWorks(flags = "-A"): Promise<void> {
+  async assertWorks(): Promise<void> {
     for (const install of ["install", "install --frozen"]) {
       await this.deno("check own.ts server.ts");
       await this.deno("run -A own.ts");
-      await this.assertElects(`run ${flags} server.ts`);
+      await this.assertElects("run -A server.ts");
       await this.deno(install);
     }
   }

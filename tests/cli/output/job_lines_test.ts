@@ -51,12 +51,14 @@ Deno.test("status lists a sidecar's jobs by the sidecar's clock", async () => {
     leading: false,
     leader: null,
     members: [],
+    quorum: { needed: 1, reachable: 1, voters: [], why: null },
+    elections: [],
     jobs: JOBS.map(sidecarJobOf),
     at: new Date(NOW).toISOString(),
   };
   const { address, close } = await listen(() => Response.json(state), { host: "127.0.0.1", port: 0 });
   try {
-    assertEquals((await runCli(["status", address])).stdout.trimEnd().split("\n").slice(2), LINES);
+    assertEquals((await runCli(["status", address])).stdout.trimEnd().split("\n").slice(3), LINES);
   } finally {
     await close();
   }
