@@ -2,7 +2,8 @@
  * `deno task test [--quick | --slow | --nightly | --failed] [FILE | FOLDER]... [FLAG]...`: runs the quick tests,
  * another group, or the files that failed in the last run. A folder without a group means all of its tests but the
  * nightly ones. Other flags go to `deno test`.
- * `--part=NAME` keeps only the files of that part of CI.
+ * `--part=NAME` keeps only the files of that part of CI. `--full` lets the slow files play their repetitions too.
+ * `--save-costs` stores what the slow files have cost.
  *
  * @module
  */
@@ -15,6 +16,8 @@ import { type Group, groupOf, isIn, partOf, PARTS, testFiles } from "./test/grou
 import { runFiles } from "./test/run_files.ts";
 import { conclude } from "./test/tally.ts";
 
+const SWITCHES = ["--full", "--save-costs"];
+
 /** Returns the files that the arguments select, and the flags for `deno test`. Throws if a path selects nothing. */
 export function select(args: readonly string[]): { files: string[]; flags: string[] } {
   const groups: Group[] = [];
@@ -24,6 +27,7 @@ export function select(args: readonly string[]): { files: string[]; flags: strin
   for (const [index, arg] of args.entries()) {
     const group = (["quick", "slow", "nightly"] as const).find((name) => arg === `--${name}`);
     if (group !== undefined) groups.push(group);
+    else if (SWITCHES.includes(arg)) continue;
     else if (arg === "--failed") places.push(...lastFailed());
     else if (arg.startsWith("--part=")) part = arg.slice("--part=".length);
     else if (arg.startsWith("-") || args[index - 1] === "--filter" || flags.includes("--")) flags.push(arg);
@@ -50,7 +54,11 @@ if (import.meta.main) {
     const { files, flags } = select(Deno.args);
     if (files.length === 0 && Deno.args.includes("--failed")) console.log("No file failed in the last run");
     else {
-      const results = await runFiles(files, flags);
+      const [isFull, savesCosts] = SWITCHES.map((name) => Deno.args.includes(name));
+      if (savesCosts && (isFull || flags.length > 0)) {
+        throw new RangeError("--save-costs needs a run as CI makes it, without --full or flags for deno test");
+      }
+      const results = await runFiles(files, { flags, isFull, savesCosts });
       // A filter may have left the failing test out.
       if (!flags.some((flag) => flag.startsWith("--filter"))) saveFailed(files, results);
       conclude(results);

@@ -17,6 +17,17 @@ jobs:
       job: ${{ github.event_name == 'pull_request' && 'mutants' || 'nightly' }}
       minutes: 180
 
+  full:
+    if: github.event_name != 'pull_request'
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [full-package, full-systems, full-rest]
+    uses: ./.github/workflows/job.yml
+    with:
+      job: ${{ matrix.job }}
+      minutes: 120
+
   newest:
     if: github.event_name != 'pull_request'
     strategy:

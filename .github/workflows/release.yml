@@ -22,8 +22,17 @@ jobs:
       job: nightly
       minutes: 180
 
+  full:
+    strategy:
+      matrix:
+        job: [full-package, full-systems, full-rest]
+    uses: ./.github/workflows/job.yml
+    with:
+      job: ${{ matrix.job }}
+      minutes: 120
+
   publish:
-    needs: [check, nightly]
+    needs: [check, nightly, full]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

@@ -33,8 +33,7 @@ const REMOVED = [
 const IS_REMOVED = new RegExp(`^(${REMOVED.join("|").replaceAll("*", ".*")})$`, "u");
 
 /** The controls of the tests and the build, which share the product's prefix. */
-const CONTROLS =
-  /^DEMOCRACY_(CHROMIUM|CLUSTER_(EVENTS|TIMEOUT)|FAULTS|FULL|REPOSITORY|SCENES|STEADY_SECONDS|TARBALL)$/u;
+const CONTROLS = /^DEMOCRACY_(CHROMIUM|CLUSTER_(EVENTS|TIMEOUT)|FAULTS|REPOSITORY|SCENES|STEADY_SECONDS|TARBALL)$/u;
 
 /** Without these, programs would use the time zone and the language of the machine. */
 const FIXED = { TZ: "UTC", LANG: "C.UTF-8" };

@@ -36,14 +36,6 @@ export const PLACES = {
     "tests/protocol/witness/scenes_slow_test.ts",
     "tests/protocol/witness/unreachable_slow_test.ts",
   ],
-  /** They spend most of their time in waits, so they share a lane of their own, in this order. */
-  waiting: [
-    "tests/witness/every_store",
-    "tests/cli/job_faults_slow_test.ts",
-    "tests/cli/job_limits_slow_test.ts",
-    "tests/cli/store_witness_slow_test.ts",
-    "tests/system/end_to_end/blocked_slow_test.ts",
-  ],
   /** The files of each take turns. */
   serial: ["tests/kubernetes/control_plane", "tests/system/netns"],
   /** They need two processors at times, and have only the background beside them. */
@@ -61,27 +53,6 @@ export const PLACES = {
   alone: ["tests/system/end_to_end/flood_nightly_test.ts", "tests/system/end_to_end/flood_slow_test.ts"],
   /** They may first build Kubernetes, which takes 10 to 20 minutes on two cores. */
   building: ["tests/kubernetes/cluster", "tests/kubernetes/control_plane"],
-  /** The longest start first, so that all lanes finish together. */
-  first: [
-    "tests/api/democracy_test.ts",
-    "tests/system/end_to_end/processes_test.ts",
-    "tests/package/npm/package_slow_test.ts",
-    "tests/package/install_slow_test.ts",
-    "tests/kubernetes/control_plane",
-    "tests/system/netns",
-    "tests/package/npm",
-    "tests/package/recipes",
-    "tests/package/releases",
-    "tests/witness",
-    "tests/fence",
-    "tests/ui/browser",
-    "tests/system/signals",
-    "tests/nestjs",
-    "tests/cli",
-    "tests/sidecar",
-    "tests/system/end_to_end",
-    "tests/worker/healthy_life_slow_test.ts",
-  ],
 } as const;
 
 /** The parts of the tests, which CI runs on a machine each. The part "rest" has all other folders. */
@@ -104,11 +75,6 @@ export function isIn(path: string, place: string): boolean {
 /** Returns the entry of a list that covers the file, if any. */
 export function placeOf(file: string, list: keyof typeof PLACES): string | undefined {
   return PLACES[list].find((place) => isIn(file, place));
-}
-
-/** Sorts files that a list covers as that list has them. */
-export function inOrderOf(list: keyof typeof PLACES, files: readonly string[]): string[] {
-  return PLACES[list].flatMap((place) => files.filter((file) => placeOf(file, list) === place));
 }
 
 /** Returns when a test file runs. */

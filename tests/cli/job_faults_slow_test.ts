@@ -7,6 +7,7 @@ import type { Command } from "../../support/harness/command.ts";
 import { commandsLike } from "../../support/harness/doc_pages.ts";
 import { LACKS } from "../../support/harness/system.ts";
 import { sleep } from "../../support/harness/waiting.ts";
+import { ifFull, inFullRun } from "../../support/base/full_run.ts";
 import { skipIf } from "../tools.ts";
 import { SHOWS_GUARD, sweep } from "./guard_family.ts";
 import { JobStage, TIMEOUT, UNTIL_ALLOWED } from "./job_stage.ts";
@@ -31,7 +32,7 @@ Deno.test("after three failed attempts every member exits with 70, and a later s
   assertEquals(stage.log.at(-1), "mended");
 });
 
-Deno.test("a pause of the member costs an attempt, but not the last", UNIX, async () => {
+ifFull(Deno.test)("a pause of the member costs an attempt, but not the last", UNIX, async () => {
   await using stage = new JobStage();
   const member = stage.job(`echo "$DEMOCRACY_ATTEMPT"; [ "$DEMOCRACY_ATTEMPT" != 1 ] || exit 7; ${UNTIL_ALLOWED}`);
   for (const attempt of ["2", "3"]) {
@@ -45,7 +46,7 @@ Deno.test("a pause of the member costs an attempt, but not the last", UNIX, asyn
   assertMatch(member.stderr, /paused, blocked or without CPU/u);
 });
 
-Deno.test("a command that cannot be started fails three attempts", UNIX, async () => {
+ifFull(Deno.test)("a command that cannot be started fails three attempts", UNIX, async () => {
   await using stage = new JobStage();
   const [documented] = await commandsLike(/^democracy exec --witness local:billing --job \S+ -- \.\/migrate\.sh$/u);
   const member = stage.start(...documented.split(" ").slice(1));
@@ -54,23 +55,27 @@ Deno.test("a command that cannot be started fails three attempts", UNIX, async (
   assertMatch(member.stderr, /no such program[^\n]*\n$/u);
 });
 
-Deno.test("with fixed voters and --store, a killed runner's command ends before the next attempt", UNIX, async () => {
-  const peers = await freeAddresses(3);
-  await using stage = new JobStage({ DEMOCRACY_WITNESS: "", DEMOCRACY_STORE: "local:billing" });
-  const script = 'trap "" TERM; while echo "$DEMOCRACY_ATTEMPT"; [ "$DEMOCRACY_ATTEMPT" = 1 ]; do sleep 0.02; done';
-  const start = (source: string) => stage.job(script, "--source", source, "--peers", peers.join());
-  const members = peers.map(start);
-  await untilWaiting(stage, members);
-  const runner = await stage.runnerAmong(members);
-  await runner.kill();
-  assertEquals(await stage.codes(...members.filter((each) => each !== runner)), [0, 0], stage.output);
-  await runner.ended;
-  // Alone it has no quorum, and needs none.
-  assertEquals(await stage.codes(start(peers[0])), [0], stage.output);
-  assertEquals(stage.log.slice(stage.log.indexOf("2")), ["2"]);
-  const { code, stdout } = await stage.run("status", "--witness", "local:billing", "--json");
-  assertEquals([code, JSON.parse(stdout).jobs[0].last.attempt], [0, 2]);
-});
+ifFull(Deno.test)(
+  "with fixed voters and --store, a killed runner's command ends before the next attempt",
+  UNIX,
+  async () => {
+    const peers = await freeAddresses(3);
+    await using stage = new JobStage({ DEMOCRACY_WITNESS: "", DEMOCRACY_STORE: "local:billing" });
+    const script = 'trap "" TERM; while echo "$DEMOCRACY_ATTEMPT"; [ "$DEMOCRACY_ATTEMPT" = 1 ]; do sleep 0.02; done';
+    const start = (source: string) => stage.job(script, "--source", source, "--peers", peers.join());
+    const members = peers.map(start);
+    await untilWaiting(stage, members);
+    const runner = await stage.runnerAmong(members);
+    await runner.kill();
+    assertEquals(await stage.codes(...members.filter((each) => each !== runner)), [0, 0], stage.output);
+    await runner.ended;
+    // Alone it has no quorum, and needs none.
+    assertEquals(await stage.codes(start(peers[0])), [0], stage.output);
+    assertEquals(stage.log.slice(stage.log.indexOf("2")), ["2"]);
+    const { code, stdout } = await stage.run("status", "--witness", "local:billing", "--json");
+    assertEquals([code, JSON.parse(stdout).jobs[0].last.attempt], [0, 2]);
+  },
+);
 
 Deno.test("a job that finishes after SIGTERM exits with 0, and gets other signals meanwhile", UNIX, async () => {
   await using stage = new JobStage();
@@ -83,7 +88,7 @@ Deno.test("a job that finishes after SIGTERM exits with 0, and gets other signal
   assertEquals([await stage.codes(member), stage.log], [[0], ["1", "HUP"]], stage.output);
 });
 
-Deno.test("a command that outlasts --patience is stopped, and has not succeeded", UNIX, async () => {
+ifFull(Deno.test)("a command that outlasts --patience is stopped, and has not succeeded", UNIX, async () => {
   await using stage = new JobStage();
   const member = await stage.runnerAmong([stage.job(OBEYS, "--patience", "100ms")]);
   member.signal("SIGTERM");
@@ -99,7 +104,7 @@ Deno.test("a second Ctrl-C stops the command", UNIX, async () => {
   assertEquals([await stage.codes(member), stage.log], [[130], ["1", "TERM"]], stage.output);
 });
 
-for (const rerun of [true, false]) {
+for (const rerun of [true, ...inFullRun(false)]) {
   Deno.test(`a firing that outlasts --patience, with --rerun ${rerun}`, UNIX, async () => {
     await using stage = new JobStage({ DEMOCRACY_SCHEDULE: "* * * * * *", DEMOCRACY_CATCH_UP: "all" });
     const script = `echo "$DEMOCRACY_DUE_AT $DEMOCRACY_ATTEMPT"; ${UNTIL_ALLOWED}`;

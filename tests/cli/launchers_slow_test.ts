@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
+import { inFullRun } from "../../support/base/full_run.ts";
 import { install } from "../package/releases/projects.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { PACKAGE } from "../../support/harness/packages.ts";
@@ -57,7 +58,7 @@ async function asProcessOne(setup: string, ...proc: string[]) {
   return { ...JSON.parse(stdout), stderr };
 }
 
-for (const shell of ["dash", "bash", "busybox"]) {
+for (const shell of ["dash", ...inFullRun("bash", "busybox")]) {
   const path = (await capture("sh", ["-c", `command -v ${shell}`])).stdout.trim();
   const why = whyNoContainer || path === "" && `${shell} is not installed`;
   const useShell = `mount --bind "${path}" /bin/sh`;

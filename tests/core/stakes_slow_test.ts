@@ -4,6 +4,7 @@ import { assert, assertEquals, assertLess, assertLessOrEqual } from "@std/assert
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
 import { STAKE } from "../../src/core/message/stake.ts";
 import { nextRandom } from "../../src/core/util/random.ts";
+import { ifFull, inFullRun } from "../../support/base/full_run.ts";
 import { Cluster } from "./cluster.ts";
 import { INTERVAL, TIMEOUT } from "./harness.ts";
 
@@ -62,7 +63,7 @@ for (const election of [DEFAULT_ELECTION, "outbox"]) {
     cluster.runUntil(() => leader() === WORKER, 3 * TIMEOUT);
   });
 
-  for (const loss of [0.6, 0.85]) {
+  for (const loss of [0.85, ...inFullRun(0.6)]) {
     Deno.test(`${kind}: a worker that loses ${loss * 100} % of its datagrams to the voters leaves no long vacancy, and no flapping`, () => {
       const { cluster, leader, watch } = shopOf(election, 3);
       const random = { word: 7 };
@@ -142,7 +143,7 @@ Deno.test("the lead reaches the only worker of a large cluster that starts toget
   cluster.runUntil(() => cluster.leaders[0] === "m23", 10 * TIMEOUT);
 });
 
-Deno.test("in a large cluster, neither preempt nor rebalancing takes a lead from the only worker", () => {
+ifFull(Deno.test)("in a large cluster, neither preempt nor rebalancing takes a lead from the only worker", () => {
   const cluster = crowd({ preemptAfter: TIMEOUT });
   for (let n = 6; n <= 50; n++) cluster.command(n, { kind: "enter", election: "x", byWeight: true, rebalances: true });
   cluster.run(8 * TIMEOUT);

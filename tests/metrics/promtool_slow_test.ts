@@ -4,6 +4,7 @@ import { PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { capture, ROOT } from "../../support/base/process.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
+import { ifFull } from "../../support/base/full_run.ts";
 import { toolTest } from "../tools.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";
 import { PROMTOOL } from "./service.ts";
@@ -45,7 +46,7 @@ await toolTest(PROMTOOL, "promtool fires each of the documented alerts only when
   });
 });
 
-await toolTest(PROMTOOL, "the alerts fire alike with the names of OpenTelemetry's exporter", async () => {
+await ifFull(toolTest)(PROMTOOL, "the alerts fire alike with the names of OpenTelemetry's exporter", async () => {
   const stories = respell(await Deno.readTextFile(STORIES), respellings(await scrapes()));
   await withFiles(async (folder) => {
     await Deno.writeTextFile(`${folder}/alert_stories.yaml`, stories);

@@ -2,6 +2,7 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { docBlock, readPages } from "../../support/harness/doc_pages.ts";
+import { ifFull } from "../../support/base/full_run.ts";
 import { DenoProject } from "./deno_project.ts";
 import { CLONE, run } from "./installs.ts";
 
@@ -17,7 +18,7 @@ Deno.test("the README and the manual link the clone in the same way", () => {
 for (const hasManifest of [false, true]) {
   const kind = `a project ${hasManifest ? "with" : "without"} a package.json`;
 
-  Deno.test(`${kind} links the clone`, async (t) => {
+  (hasManifest ? ifFull(Deno.test) : Deno.test)(`${kind} links the clone`, async (t) => {
     using project = new DenoProject();
     await project.create({ hasManifest });
     project.configure(LINK);
@@ -36,7 +37,7 @@ for (const hasManifest of [false, true]) {
     });
   });
 
-  Deno.test(`${kind} links the tarball`, async (t) => {
+  (hasManifest ? Deno.test : ifFull(Deno.test))(`${kind} links the tarball`, async (t) => {
     using project = new DenoProject();
     await project.create({ hasManifest });
     await project.linkTarball();

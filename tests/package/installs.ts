@@ -10,6 +10,7 @@ import { pathToFileURL } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import { INSTALL, NPM } from "../../support/base/runtimes.ts";
 import { commandsLike, docBlock, docBlocks } from "../../support/harness/doc_pages.ts";
+import { IS_FULL_RUN } from "../../support/base/full_run.ts";
 import { type Folder, repositoryCopy, temporaryFolder } from "../repository_copy.ts";
 import { capture, mustRun } from "../../support/base/process.ts";
 
@@ -45,10 +46,12 @@ export async function install(command: string, npmrc: string, tools?: Folder): P
   await run(command, project, tools);
   assertEquals(await run("node main.mjs", project), "leading\n");
   assertEquals(await run("deno run --quiet -A main.mjs", project), "leading\n");
-  // Linked sources are checked with the project's compiler options.
-  const imports = Object.keys(config.exports).map((entry) => `import "${config.name}${entry.slice(1)}";`);
-  Deno.writeTextFileSync(`${project.cwd}/entries.ts`, imports.join("\n"));
-  await run("deno check entries.ts", project);
+  if (IS_FULL_RUN) {
+    // Linked sources are checked with the project's compiler options.
+    const imports = Object.keys(config.exports).map((entry) => `import "${config.name}${entry.slice(1)}";`);
+    Deno.writeTextFileSync(`${project.cwd}/entries.ts`, imports.join("\n"));
+    await run("deno check entries.ts", project);
+  }
   assertStringIncludes(await run("npx @polis/democracy --version", project, tools), config.version);
   return readdirSync(`${project.cwd}/node_modules/@polis/democracy`, { recursive: true, encoding: "utf8" }).sort();
 }

@@ -28,8 +28,8 @@ async function slowFilesOf(jobs) {
   return stdout.match(/(?<=^task test ).*/gmu).flatMap((args) => select(args.split(" ")).files).sort();
 }
 
-for (const [workflow, name] of [["ci", "slow"], ["nightly", "newest"]]) {
-  Deno.test(`the slow jobs of ${workflow}.yml together run every slow file exactly once`, async () => {
+for (const [workflow, name] of [["ci", "slow"], ["nightly", "full"], ["nightly", "newest"], ["release", "full"]]) {
+  Deno.test(`the jobs "${name}" of ${workflow}.yml together run every slow file exactly once`, async () => {
     const { jobs } = parse(Deno.readTextFileSync(`${ROOT}/.github/workflows/${workflow}.yml`));
     assertEquals(await slowFilesOf(jobs[name].strategy.matrix.job), testFiles().filter(isSlow));
   });

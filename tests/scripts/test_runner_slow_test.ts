@@ -152,13 +152,13 @@ for (const signal of ["SIGINT", "SIGKILL"]) {
   }
 }
 
-Deno.test("task: --failed repeats only the last run's failed files, and a run lists its dearest", async () => {
+Deno.test("task: --failed repeats only the last run's failed files, and a run lists its slowest", async () => {
   using folder = temporaryFolder();
   const [good, bad] = ["good", "bad"].map((name) => `${folder.cwd}/${name}_slow_test.ts`);
   await Deno.writeTextFile(good, `Deno.test("passes", () => {});`);
   await Deno.writeTextFile(bad, `Deno.test("fails", () => { throw new Error("no"); });`);
   const run = async (...args) => (await capture(Deno.execPath(), [...TASK, ...args])).stdout;
-  assertMatch(await run(good, bad), /The dearest files\n([ \d.]+ \S+_test\.ts\n){2}[^]*\n1 passed, 1 failed/u);
+  assertMatch(await run(good, bad), /The slowest files\n([ \d.]+ \S+_test\.ts\n){2}[^]*\n1 passed, 1 failed/u);
   assertMatch(await run("--failed"), /\n0 passed, 1 failed/u);
   await Deno.copyFile(good, bad);
   assertMatch(await run("--failed"), /\n1 passed, 0 failed/u);
@@ -193,6 +193,20 @@ Deno.test("task: a test gets the controls but not the user's settings, and reach
   );
   const env = { TZ: "Asia/Tokyo", DEMOCRACY_SECRET: "own", DEMOCRACY_SCENES: "all", HTTP_PROXY: "http://127.0.0.1:9" };
   assertMatch((await capture(Deno.execPath(), [...TASK, file], { env })).stdout, /^\["direct",0,null,"all"\]$/mu);
+});
+
+Deno.test("task: only --full and a nightly file play the repetitions, whatever the shell has set", async () => {
+  using folder = temporaryFolder();
+  const source = `import { ifFull } from "${import.meta.resolve("../../support/base/full_run.ts")}";
+    Deno.test("always", () => {});
+    ifFull(Deno.test)("repetition", () => {});`;
+  const countOf = async (group, ...flags) => {
+    const file = `${folder.cwd}/some_${group}_test.ts`;
+    await Deno.writeTextFile(file, source);
+    const { stdout } = await capture(Deno.execPath(), [...TASK, ...flags, file], { env: { DEMOCRACY_FULL: "true" } });
+    return /^(\d+) passed, 0 failed/mu.exec(stdout)?.[1];
+  };
+  assertEquals([await countOf("slow"), await countOf("slow", "--full"), await countOf("nightly")], ["1", "2", "2"]);
 });
 
 Deno.test("task: each file is in one group, and paths and flags narrow it", () => {

@@ -2,6 +2,7 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { assert, assertEquals, assertGreaterOrEqual } from "@std/assert";
+import { inFullRun, sampleOf } from "../../support/base/full_run.ts";
 import { Commands, eventOf } from "../cli/commands.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { sleep } from "../../support/harness/waiting.ts";
@@ -56,7 +57,7 @@ const CAUSES = {
   "a cordon": async ({ a, commands }) => assertEquals((await commands.run("cordon", a.url)).code, 0),
 };
 
-for (const [name, cause] of Object.entries(CAUSES)) {
+for (const [name, cause] of sampleOf(CAUSES, "SIGTERM", "a failed check", "a cordon")) {
   Deno.test(`after ${name}, the next leader waits for the time that a client was given`, async () => {
     // The cordon's wait is longer than the time limit of the command's other requests.
     await using scene = stage(name === "a cordon" ? "9s" : "3s");
@@ -82,7 +83,7 @@ for (const [name, cause] of Object.entries(CAUSES)) {
   });
 }
 
-const POLLS = [["/leader"], ["/"], ["/elections/x/leader", "x"], ["/elections", "x"]];
+const POLLS = [["/leader"], ["/elections", "x"], ...inFullRun(["/"], ["/elections/x/leader", "x"])];
 
 for (const [path, election] of POLLS) {
   Deno.test(`a hand-over waits until the client that polls ${path} has asked again, whoever else asks`, async () => {

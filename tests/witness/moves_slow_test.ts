@@ -6,6 +6,7 @@ import { postgres, redis } from "../../src/witness/mod.ts";
 import { docBlock, readPages } from "../../support/harness/doc_pages.ts";
 import { leaders } from "../../support/harness/members.ts";
 import { DURABLE_REDIS, startPostgres, startRedis } from "../../support/harness/servers.ts";
+import { ifFull } from "../../support/base/full_run.ts";
 import { administer, asRole, pg } from "./postgres_clients.ts";
 import { Service } from "./service.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
@@ -93,7 +94,7 @@ await serverTest(["postgres"], "the application's tables work after the manual's
   });
 });
 
-await serverTest(["redis"], "Redis moves while the replicas run, and a restart keeps the roles", async () => {
+await ifFull(serverTest)(["redis"], "Redis moves while the replicas run, and a restart keeps the roles", async () => {
   const settings = { ...DURABLE_REDIS, "repl-diskless-sync-delay": "0" };
   await using before = await startRedis({ settings });
   await using after = await startRedis({ settings });

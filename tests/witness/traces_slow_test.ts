@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { installWith } from "../../support/harness/packages.ts";
+import { inFullRun } from "../../support/base/full_run.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { MONGODB_STANDALONE } from "./subjects/mongodb.ts";
 import { MARIADB } from "./subjects/mysql.ts";
@@ -10,11 +11,13 @@ import { POSTGRES, REDIS } from "./subjects/released.ts";
 import { MINIO } from "./subjects/s3.ts";
 
 const STORES = [
-  [POSTGRES, "postgres", "pg", 8],
-  [REDIS, "redis", "ioredis", 5],
-  [MARIADB, "mysql", "mysql2", 3],
-  [MONGODB_STANDALONE, "mongodb", "mongodb", 6],
-  [MINIO, "s3", "@aws-sdk/client-s3", 3],
+  [POSTGRES, "postgres", "pg"],
+  [REDIS, "redis", "ioredis"],
+  ...inFullRun([MARIADB, "mysql", "mysql2"], [MONGODB_STANDALONE, "mongodb", "mongodb"], [
+    MINIO,
+    "s3",
+    "@aws-sdk/client-s3",
+  ]),
 ] as const;
 const INSTRUMENTED = ["dns", "net", "http", "pg", "ioredis", "mysql2", "mongodb"];
 
@@ -27,7 +30,7 @@ Deno.test({
     await installWith(folder.cwd, await currentNpm(), [
       "@opentelemetry/sdk-trace-node",
       ...INSTRUMENTED.map((name) => `@opentelemetry/instrumentation-${name}`),
-      ...STORES.map(([, , driver, major]) => `${driver}@${major}`),
+      ...STORES.map(([, , driver]) => driver),
     ]);
     await Deno.copyFile(new URL("./traced_service.mjs", import.meta.url), `${folder.cwd}/service.mjs`);
     for (const [subject, kind, driver] of STORES) {

@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { local } from "../../src/witness/local.ts";
+import { inFullRun } from "../../support/base/full_run.ts";
 import { fleet, TIMEOUT } from "../protocol/witness/fleet.ts";
 import { until } from "../../support/harness/waiting.ts";
 
@@ -86,7 +87,7 @@ for (const [name, setUp] of Object.entries(SET_UPS)) {
   }
 }
 
-for (const size of [1, 3]) {
+for (const size of [1, ...inFullRun(3)]) {
   Deno.test(`a healthy life logs no warning: local(), ${size} at a time`, async () => {
     await using stack = new AsyncDisposableStack();
     const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));

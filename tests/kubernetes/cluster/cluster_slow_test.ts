@@ -18,6 +18,7 @@ import { assert, assertEquals } from "@std/assert";
 import { NPM_IMPORTS, ROOT } from "../../../support/base/process.ts";
 import { table } from "../../../support/harness/table.ts";
 import { UnavailableError } from "../../../support/kubernetes/unavailable_error.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { Ground } from "./ground.ts";
 import { HTTP_EXAMPLE_SCENE } from "./http_example_scene.ts";
 import { APPLICATION, makeImages, makePauseImage } from "./images.ts";
@@ -28,7 +29,7 @@ import { chosenScenes } from "./scenes.ts";
 const NODES = [1, 2, 3];
 /** `short`, `all` or part of a scene's name. */
 const ASKED = Deno.env.get("DEMOCRACY_SCENES");
-const SCENES = chosenScenes(ASKED || "short").map(({ name }) => name);
+const SCENES = chosenScenes(ASKED || (IS_FULL_RUN ? "all" : "short")).map(({ name }) => name);
 /** In ms: 15 minutes for the images and the start, and two for each scene. */
 const TIME_LIMIT = (15 + 2 * SCENES.length) * 60_000;
 
@@ -96,7 +97,8 @@ async function playAll(ground: Ground, programs: Programs, { step }: Deno.TestCo
   const task = { cluster, application: `${folder}/${APPLICATION}`, scenes: SCENES };
   const lines: Line[] = [];
   const withHttpExample = SCENES.includes(HTTP_EXAMPLE_SCENE.name);
-  for await (const line of play(ground, task, () => makeImages(folder, { withHttpExample }))) {
+  const withDeno = SCENES.some((name) => name.includes("Deno"));
+  for await (const line of play(ground, task, () => makeImages(folder, { withHttpExample, withDeno }))) {
     lines.push(line);
     if (line.scene !== undefined) await step(line.scene, () => assert(line.failure === undefined, line.failure));
   }

@@ -110,7 +110,6 @@ const PLAIN: readonly Scene[] = [
   { name: "rolled out and scaled", start: addElection(3, OWN_PROBE), ...ROLLED },
   {
     name: "of two, the leader killed",
-    short: true,
     start: addElection(2, OWN_PROBE),
     play: killLeader,
     expected: OF_TWO,

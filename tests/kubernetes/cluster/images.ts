@@ -34,7 +34,10 @@ export async function makePauseImage(folder: string, program: string): Promise<s
 }
 
 /** Builds the other images in `folder` and resolves to their paths. */
-export async function makeImages(folder: string, { withHttpExample = false } = {}): Promise<readonly string[]> {
+export async function makeImages(
+  folder: string,
+  { withHttpExample = false, withDeno = false } = {},
+): Promise<readonly string[]> {
   const app = `${folder}/${APPLICATION}`;
   const tarball = await currentNpm();
   await mustRun("install", ["-Dt", `${folder}/npm`, tarball]);
@@ -42,7 +45,7 @@ export async function makeImages(folder: string, { withHttpExample = false } = {
   await Deno.symlink(`${ROOT}/scripts`, `${folder}/scripts`);
   await installApplication(app, `${folder}/builder/cache`);
   const buildHttpExample = withHttpExample ? await installHttpExample(folder, `${folder}/builder/cache`) : "";
-  await Promise.all([makeBases(folder), makeDenoImage(folder, app)]);
+  await Promise.all([makeBases(folder), withDeno && makeDenoImage(folder, app)]);
   await withBuildah(
     folder,
     `docker pull docker-archive:runtime.tar
@@ -53,10 +56,12 @@ export async function makeImages(folder: string, { withHttpExample = false } = {
     ${buildHttpExample}`,
   );
   // The folder is in memory.
-  await mustRun("rm", ["-r", "builder", "builder.tar", "runtime", "runtime.tar", "deno"], { cwd: folder });
+  await mustRun("rm", ["-rf", "builder", "builder.tar", "runtime", "runtime.tar", "deno"], { cwd: folder });
   // The documentation tells users to install this before they generate manifests.
   await mustRun(NPM, [...INSTALL, "kubernetes-models"], { cwd: app });
-  return ["node", "sidecar", "deno", ...withHttpExample ? ["orders"] : []].map((name) => `${folder}/${name}.tar`);
+  return ["node", "sidecar", ...withDeno ? ["deno"] : [], ...withHttpExample ? ["orders"] : []].map((name) =>
+    `${folder}/${name}.tar`
+  );
 }
 
 /** Runs a script in which `docker` is buildah. It has no network, and its mounts and caches end with it. */

@@ -1,5 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { Proxy } from "../proxy.ts";
 import {
   allow,
@@ -205,7 +206,8 @@ planeTest("discovery", async (plane, t) => {
       "what RBAC forbids": saysWhatIsForbidden,
     };
     for (const [index, [name, scene]] of Object.entries(scenes).entries()) {
-      for (const runtime of starter.runtimes) {
+      const inTurn = starter.runtimes[index % starter.runtimes.length];
+      for (const runtime of IS_FULL_RUN ? starter.runtimes : [inTurn]) {
         await t.step(
           `${name}, in ${runtime}`,
           () => scene({ plane, starter, runtime, namespace: `n${index}-${runtime}` }),

@@ -3,6 +3,7 @@ import { manifestOptions } from "../../../src/cli/commands/manifest_validation.t
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import { capture } from "../../../support/base/process.ts";
 import type { ControlPlane } from "../../../support/kubernetes/control_plane.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { manifestVariants } from "../variants.ts";
 import { findKubectl, kubectlFlags, makeNamespace, planeTest, skip } from "./plane.ts";
 
@@ -16,7 +17,7 @@ async function applyAll(kubectl: string, plane: ControlPlane, t: Deno.TestContex
     // kubectl then prints a warning for a workload whose pods are not restricted.
     const labels = { "pod-security.kubernetes.io/warn": "restricted" };
     await plane.admin.call("PATCH", "/api/v1/namespaces/shop", { metadata: { labels } });
-    for (const values of manifestVariants("shop")) {
+    for (const values of manifestVariants("shop").filter((_, index) => IS_FULL_RUN || index % 5 === 0)) {
       await t.step(JSON.stringify(values), async () => {
         const options = manifestOptions(values);
         await Deno.writeTextFile(`${folder}/all.yaml`, await manifestYaml(options));

@@ -6,6 +6,7 @@ import { startMysql } from "../../../support/harness/mysql_servers.ts";
 import { ROOT } from "../../../support/base/process.ts";
 import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { rowOf } from "../../../support/base/versions.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { Project } from "./project.ts";
 
 const DIALECTS = { postgres: "postgresql", mysql: "mysql" };
@@ -138,13 +139,13 @@ export function testTools(titles) {
     { ignore },
     async ({ step }) => {
       await using postgres = await startPostgres({ settings: { fsync: "off" } });
-      await using mysql = await startMysql();
+      await using mysql = IS_FULL_RUN ? await startMysql() : undefined;
       for (const title of titles) {
         const rows = ROWS.get(title);
         await using project = new Project();
         await project.install(["pg", "mysql2", ...TOOLS[rows[0].name].packages(rows[0].version)]);
         project.write("migrate.mjs", await Deno.readTextFile(`${ROOT}/tests/package/recipes/migrate.mjs`));
-        for (const row of rows) {
+        for (const row of rows.filter(({ store }) => IS_FULL_RUN || store === "postgres")) {
           const server = { postgres, mysql }[row.store].url;
           await step(`${title} on ${row.store}`, () => checkRow(project, { ...row, server }));
         }

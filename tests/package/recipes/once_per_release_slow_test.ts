@@ -4,6 +4,7 @@ import { assert, assertEquals, assertLess, assertMatch, assertRejects } from "@s
 import { jobAdmin, JobError, runOnce, schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
+import { ifFull } from "../../../support/base/full_run.ts";
 import { memoryLease } from "../../kubernetes/memory_lease.ts";
 import { collecting } from "../../../support/harness/logged.ts";
 import { quiet } from "../../../support/harness/members.ts";
@@ -44,22 +45,25 @@ function service(store = memoryLease()) {
   };
 }
 
-Deno.test("after 2000 deploys the Lease is small, a schedule keeps its history, and a pause holds", async () => {
-  const { store, start, admin, ran, deployAll, names } = service();
-  const runs = { report: 0, paused: 0 };
-  const runSchedules = async () => {
-    await using member = start();
-    for (const name in runs) schedule(member, name, "*/2 * * * *", () => runs[name]++, { store, catchUp: "none" });
-    await member.advance(600_000);
-  };
-  await runSchedules();
-  await admin.pause("paused");
-  await deployAll(1, 2000);
-  assertEquals([ran.length, await names(), warnings], [2000, [...namesOf(1991, 2000), "paused", "report"], []]);
-  assertLess(store.bytes(), 64_000);
-  await runSchedules();
-  assertEquals([runs, (await admin.history("report")).length], [{ report: 10, paused: 5 }, 10]);
-});
+ifFull(Deno.test)(
+  "after 2000 deploys the Lease is small, a schedule keeps its history, and a pause holds",
+  async () => {
+    const { store, start, admin, ran, deployAll, names } = service();
+    const runs = { report: 0, paused: 0 };
+    const runSchedules = async () => {
+      await using member = start();
+      for (const name in runs) schedule(member, name, "*/2 * * * *", () => runs[name]++, { store, catchUp: "none" });
+      await member.advance(600_000);
+    };
+    await runSchedules();
+    await admin.pause("paused");
+    await deployAll(1, 2000);
+    assertEquals([ran.length, await names(), warnings], [2000, [...namesOf(1991, 2000), "paused", "report"], []]);
+    assertLess(store.bytes(), 64_000);
+    await runSchedules();
+    assertEquals([runs, (await admin.history("report")).length], [{ report: 10, paused: 5 }, 10]);
+  },
+);
 
 Deno.test("a restart or a rollback within ten releases skips the work, and a rollback past them repeats it", async () => {
   const { ran, deploy, deployAll } = service();

@@ -1,5 +1,6 @@
 /** A store's URL in Node, in Deno and in a bundle. */
 
+import { inFullRun } from "../../../support/base/full_run.ts";
 import { testUrls } from "./urls.ts";
 
-await testUrls([["node"], [Deno.execPath(), "run", "--quiet", "-A"]], ["esbuild"]);
+await testUrls([["node"], ...inFullRun([Deno.execPath(), "run", "--quiet", "-A"])], ["esbuild"]);

@@ -5,6 +5,7 @@ import { packingDeno } from "../../../support/base/runtimes.ts";
 import { jsrFiles, stageJsr } from "../../../scripts/release/jsr.ts";
 import config from "../../../deno.json" with { type: "json" };
 import { commandsLike } from "../../../support/harness/doc_pages.ts";
+import { ifFull } from "../../../support/base/full_run.ts";
 import { toolTest } from "../../tools.ts";
 import { publishByHand, TERMINAL } from "./by_hand.ts";
 import { type Registry, startRegistry } from "./registry.ts";
@@ -156,7 +157,7 @@ Deno.test("registry: a stranger runs the command line from JSR", async () => {
   assertEquals(outsider.drivers(), ["pg"]);
 });
 
-Deno.test("registry: the types of the package check where it is imported, and its jobs run", async () => {
+ifFull(Deno.test)("registry: the types of the package check where it is imported, and its jobs run", async () => {
   await using registry = await startRegistry();
   await using outsider = await stranger(`jsr:${name}`);
   const env = { JSR_URL: registry.url };
@@ -187,7 +188,7 @@ Deno.test("registry: a release publishes the files that this registry serves", a
   }
 });
 
-await toolTest(
+await ifFull(toolTest)(
   TERMINAL,
   "registry: the documented commands publish by hand, with approval on npm and JSR",
   async () => {

@@ -1,25 +1,40 @@
 /**
- * Decides which stored data every change opens, and which only the nightly tests do.
+ * Decides which stored data a run opens. Every change opens each format in its real store, and a full run opens all.
  *
  * @module
  */
 
 import { type Kind, LAST_RELEASE, type Release } from "../../../scripts/release/releases.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 
-export type Group = "slow" | "nightly";
-
-/** A layout that a later release has changed, in a store other than Postgres. */
-const FORMER_LAYOUTS: Readonly<Record<"stores" | "fences", Readonly<Record<string, readonly Kind[]>>>> = {
-  // Their entries and Leases have no origin.
-  stores: { "0becef5": ["local"], "8afcfa6f": ["kubernetes"] },
-  // Its progress is not escaped to ASCII.
-  fences: { "0353c7dd": ["mysql"] },
+/** The releases whose fixtures have a format or layout that the last release no longer writes, with its store. */
+const FORMER: Readonly<Record<"stores" | "fences", Readonly<Record<string, readonly Kind[]>>>> = {
+  stores: {
+    // The first records, in the table in `public`, and entries without an origin.
+    "0becef5": ["postgres", "local"],
+    // The first histories, commands and leases in a record, without the optional fields.
+    "608ed1cf": ["postgres"],
+    // Leases without an origin.
+    "8afcfa6f": ["kubernetes"],
+  },
+  // The first rows, whose progress is not escaped to ASCII.
+  fences: { "0353c7dd": ["postgres", "mysql"] },
 };
 
-/** Returns where a group opens a release's data. All stores hold the same texts, so Postgres stands for the others. */
-export function openedIn(group: Group, release: Release, data: "stores" | "fences"): Kind[] {
-  const always = ["postgres", ...FORMER_LAYOUTS[data][release.commit] ?? []];
-  return (release[data] ?? []).filter((kind) =>
-    (release === LAST_RELEASE || always.includes(kind)) === (group === "slow")
-  );
+/** The releases that have introduced the annotations of a Lease, and the state file. */
+const FIRST_TOKENS = ["9639f21", "0f30aa5"];
+
+/** Returns the stores in which this run opens a release's data. */
+export function openedIn(release: Release, data: "stores" | "fences"): readonly Kind[] {
+  return (IS_FULL_RUN || release === LAST_RELEASE ? release[data] : FORMER[data][release.commit]) ?? [];
+}
+
+/** Whether this run opens a fixture that ends in this way. All stores hold the same texts, so Postgres stands for most. */
+export function opensEnd(kind: Kind, end: string): boolean {
+  return IS_FULL_RUN || kind === "postgres" || end === "closed" || (kind === "local" && end === "killed");
+}
+
+/** Whether this run opens a release's Leases and its state file. */
+export function opensTokens(release: Release): boolean {
+  return IS_FULL_RUN || release === LAST_RELEASE || FIRST_TOKENS.includes(release.commit);
 }

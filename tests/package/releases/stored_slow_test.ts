@@ -7,11 +7,12 @@ import { whyNoHistory } from "./history.ts";
 import { holdRecords } from "./opening.ts";
 import { install } from "./projects.ts";
 import { leaseBreaks, stateBreaks } from "./stored.ts";
+import { opensTokens } from "./coverage.ts";
 
 async function holdTokens(t: Deno.TestContext): Promise<void> {
   using today = await install([]);
   // The state files name one port, so they take turns.
-  for (const { commit } of RELEASES) {
+  for (const { commit } of RELEASES.filter(opensTokens)) {
     const find = async () => [...await leaseBreaks(commit, today), ...await stateBreaks(commit, today)];
     await beside(t, undefined, `${commit}: its Leases and its state file`, find);
   }
@@ -20,5 +21,5 @@ async function holdTokens(t: Deno.TestContext): Promise<void> {
 Deno.test(skipIf(await whyNoHistory(), "what a release stored opens whole"), async (t) => {
   // One after the other, because the dozens of members that open the records would starve those with a state file.
   await holdTokens(t);
-  await holdRecords(t, "slow");
+  await holdRecords(t);
 });

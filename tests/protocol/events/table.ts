@@ -15,7 +15,7 @@ const CELL_WIDTH = 9;
 
 const HEAD = `\
 What ordinary events cost, in virtual time and at the default options. To rewrite this file, run
-UPDATE_TRANSCRIPTS=1 deno task test tests/protocol/events/table_slow_test.ts
+UPDATE_TRANSCRIPTS=1 deno task test --full tests/protocol/events/table_slow_test.ts
 
 A cell is A/B/C. Zeros at its end are left out, and "-" means that the event does not apply.
   A  seconds without a leader in the default election

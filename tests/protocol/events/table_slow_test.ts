@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { PARTS } from "./placements.ts";
 import { cellsIn, formatTable, TABLE_FILE } from "./table.ts";
 
@@ -12,7 +13,9 @@ function measure(part) {
 }
 
 Deno.test("each ordinary event costs what the table says", async () => {
-  const actual = formatTable(new Map((await Promise.all(Object.keys(PARTS).map(measure))).flat()));
+  const measured = (await Promise.all(Object.keys(PARTS).map(measure))).flat();
+  const unmeasured = IS_FULL_RUN ? [] : cellsIn(await Deno.readTextFile(TABLE_FILE));
+  const actual = formatTable(new Map([...unmeasured, ...measured]));
   if (Deno.env.get("UPDATE_TRANSCRIPTS") === "1") await Deno.writeTextFile(TABLE_FILE, actual);
   const expected = await Deno.readTextFile(TABLE_FILE);
   const recorded = cellsIn(expected);

@@ -1,11 +1,12 @@
 /** Measures the part of the table that this worker is named after, and posts its cells. */
 
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { eventsFor } from "./events.ts";
 import { PARTS } from "./placements.ts";
 import { play } from "./play.ts";
 import { cellOf } from "./table.ts";
 
-/** Large clusters take most of the time. */
+/** Large clusters take most of the time. Only a full run has their columns. */
 const seedsOf = ({ machines }) => machines.length < 5 ? [0, 1, 2] : [0, 1];
 
 function cellsOf(placement) {
@@ -15,4 +16,4 @@ function cellsOf(placement) {
   });
 }
 
-self.postMessage(PARTS[self.name].flatMap(cellsOf));
+self.postMessage(PARTS[self.name].filter(({ machines }) => IS_FULL_RUN || machines.length < 5).flatMap(cellsOf));

@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { fetchRuntime, runtimeAt } from "../../../support/base/runtimes.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { install, Running } from "../../package/releases/projects.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { freeAddresses } from "../../../support/harness/addresses.ts";
@@ -34,7 +35,7 @@ const ROWS = [
 ];
 
 for (const { name, program: node } of RUNTIMES) {
-  for (const [habit, setUps, prints, ends] of ROWS) {
+  for (const [habit, setUps, prints, ends] of IS_FULL_RUN || name === "Node" ? ROWS : ROWS.slice(0, 1)) {
     Deno.test(`${name}: after SIGTERM, a program that ${habit} prints "${prints}"`, async () => {
       await Promise.all(setUps.map(async (setUp) => {
         using directory = temporaryFolder();

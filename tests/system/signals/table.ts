@@ -8,6 +8,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { cpSync } from "node:fs";
 import type { Runtime } from "../../../support/base/runtimes.ts";
 import { oldest } from "../../../support/base/versions.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { install, Running } from "../../package/releases/projects.ts";
 import { PACKAGE } from "../../../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../../repository_copy.ts";
@@ -129,14 +130,9 @@ export const ROWS: readonly Row[] = [
   { habit: "stops Bun.serve", ends: 0, prints: ["answered", "drained"], only: ["Bun"] },
 ];
 
-/** Returns a group's share of the table in Deno. A row that is the same as in Node has only its last kind in `slow`. */
-export function rowsInDeno(group: "slow" | "nightly"): Row[] {
-  return ROWS.flatMap((row) => {
-    const all = row.kinds ?? KINDS;
-    const split = row.only || row.warnsInDeno ? 0 : -1;
-    const kinds = group === "slow" ? all.slice(split) : all.slice(0, split);
-    return kinds.length > 0 ? { ...row, kinds } : [];
-  });
+/** Returns the rows that only some runtimes can play, or in which they differ. */
+export function peculiarRows(): Row[] {
+  return ROWS.filter(({ only, warnsInDeno }) => only !== undefined || warnsInDeno !== undefined);
 }
 
 const CONTAINER = ["unshare", "--pid", "--fork", "--kill-child"];
@@ -187,13 +183,13 @@ async function childOf(pid: number): Promise<number> {
   return Number.parseInt((await capture("pgrep", ["-P", String(pid)])).stdout);
 }
 
-/** Registers a test for each of these rows that the runtime can play. */
+/** Registers a test for each of these rows that the runtime can play. Only a full run plays each kind of member. */
 export function testRows(project: Folder, runtime: Runtime, rows = ROWS): void {
   for (const row of rows.filter(({ only }) => only?.includes(runtime.name) ?? true)) {
     const { habit, signal = "SIGTERM", kinds = KINDS, prints = [] } = row;
     const name = `${runtime.name}, ${signal}${row.isProcessOne ? " to pid 1" : ""}: a program that ${habit}`;
     Deno.test(skipIf(row.isProcessOne && NO_CONTAINER, name), async () => {
-      await Promise.all(kinds.map(async (kind) => {
+      await Promise.all((IS_FULL_RUN ? kinds : kinds.slice(-1)).map(async (kind) => {
         const seen = await play(project, runtime, row, kind);
         const hasMemberInDeno = kind !== "none" && runtime.name === "Deno";
         // A member lets Deno exit with the signal's code, unless the signal comes after its close.

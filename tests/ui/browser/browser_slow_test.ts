@@ -4,6 +4,7 @@ import { startPageDemo } from "../../../scripts/demo/ui.ts";
 import { servePage } from "../../../support/harness/serve_page.ts";
 import { recordSeed, serveStory } from "../../../support/simulate/ui.ts";
 import type { Story } from "../../../src/ui/page/change.ts";
+import { ifFull } from "../../../support/base/full_run.ts";
 import { browserTest, contrasts, openPage, overflow, type Trouble } from "./chromium.ts";
 import { QUICK } from "../../../support/harness/members.ts";
 
@@ -67,7 +68,7 @@ browserTest("the demo shows the new leader after a crash, by keyboard alone", as
   }
 });
 
-browserTest("the demo can cut off, pause and resign, and shows it", async (browser) => {
+ifFull(browserTest)("the demo can cut off, pause and resign, and shows it", async (browser) => {
   const demo = await startPageDemo(SETTINGS, 0);
   try {
     const { page, trouble } = await openPage(browser, demo.url, { width: 1280 });

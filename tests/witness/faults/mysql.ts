@@ -69,6 +69,7 @@ export const MARIADB: Store = {
     "URL": BY_URL,
     "pool": { open: (seat) => onClient(promises.createPool(urlOf(seat))) },
     "connection": {
+      isNightly: true,
       isSingle: true,
       without: ["noPassword"],
       open: async (seat) => onClient((await promises.createConnection(urlOf(seat))).on("error", () => {})),
@@ -92,6 +93,6 @@ export const MYSQL: Store = {
   name: "MySQL",
   needs: ["mysql"],
   without: ["replica", "full", "restart"],
-  clients: { "URL": BY_URL },
+  clients: { "URL": { ...BY_URL, isNightly: true } },
   start: (stack, names) => startOne(startMysql, stack, names),
 };

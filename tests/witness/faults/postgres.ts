@@ -70,6 +70,7 @@ export const POSTGRES: Store = {
     "URL with postgres.js": { ...byUrl(postgresJs), isNightly: true },
     "pg Pool": POOL,
     "pg Client": {
+      isNightly: true,
       isShared: true,
       isSingle: true,
       staysSilent: true,

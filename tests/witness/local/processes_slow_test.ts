@@ -3,13 +3,14 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { local } from "../../../src/witness/local.ts";
+import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { BRISK, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, LocalProcesses, NODE } from "./local_processes.ts";
 
 const installed = await install();
 
-testMembers(installed, NODE);
+testMembers(installed, NODE, (name) => IS_FULL_RUN || !/survivor of three|node:cluster/u.test(name));
 await testProofs(installed, NODE);
 
 Deno.test("Deno: one thread of deno serve --parallel leads, also after the process is killed", async () => {

@@ -5,6 +5,7 @@
 
 import { OUTPUT } from "../../../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../../../support/base/runtimes.ts";
+import { sampleOf } from "../../../../support/base/full_run.ts";
 import { makeAuthority, makeCertificate } from "../../../kubernetes/fake/certificate.ts";
 import { PACKAGES, WITH_MIDDLEWARE, writeSnippet } from "./middleware.ts";
 import { assertSameBothWays } from "./scenes.ts";
@@ -95,7 +96,17 @@ Deno.test("a request gives the same result through a follower as on the leader",
   const { certificate, key } = makeCertificate(1, authority);
   service.write("authority.pem", authority.certificate);
   const variables = { NODE_EXTRA_CA_CERTS: "authority.pem", KEY: key, CERTIFICATE: certificate, SESSION_SECRET: "a" };
-  for (const [name, { snippet, changes, command = ["node"], ...options }] of Object.entries(SERVERS)) {
+  for (
+    const [name, { snippet, changes, command = ["node"], ...options }] of sampleOf(
+      SERVERS,
+      "Express that lists its proxies",
+      "Fastify",
+      "Koa",
+      "Hono in HTTP/2",
+      "Deno.serve",
+      "Bun.serve",
+    )
+  ) {
     await t.step(name, async () => {
       writeSnippet(service, snippet, MIRROR, ...changes);
       const pair = await service.startPair([...command, "server.mjs"], {

@@ -1,6 +1,7 @@
 /** The snippets that need no build, through a follower and through a hand-over. */
 
 import { assertEquals } from "@std/assert";
+import { sampleOf } from "../../../../support/base/full_run.ts";
 import { PACKAGES, SNIPPETS, startSnippet, WITH_MIDDLEWARE, writeSnippet } from "./middleware.ts";
 import { assertDrains, assertExits, assertForwards, assertUsual } from "./scenes.ts";
 import { ORIGIN, Service } from "./service.ts";
@@ -8,7 +9,7 @@ import { ORIGIN, Service } from "./service.ts";
 Deno.test("the snippets of docs/http-servers.md forward and drain", async (t) => {
   await using service = new Service();
   await service.prepare(PACKAGES);
-  for (const [name, { cookies = [] }] of Object.entries(SNIPPETS)) {
+  for (const [name, { cookies = [] }] of sampleOf(SNIPPETS, "Express", "Hono")) {
     await t.step(name, async () => {
       const pair = await startSnippet(service, name, ...WITH_MIDDLEWARE[name]);
       assertUsual(await assertForwards(service, pair), cookies);

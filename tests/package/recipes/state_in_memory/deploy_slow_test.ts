@@ -2,6 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { missingServer, startPostgres } from "../../../../support/harness/servers.ts";
+import { ifFull, inFullRun } from "../../../../support/base/full_run.ts";
 import { skipIf } from "../../../tools.ts";
 import { ask, CLIENTS, ROOMS, Rooms, VERSIONS } from "./rooms.ts";
 
@@ -15,7 +16,7 @@ Deno.test(skipIf(await missingServer("postgres"), "the manual's rooms lose no wr
   }
 
   // Both versions and all four servers meet, as in a deploy that changes them.
-  const steps = [["saves", "Express", "stores", "Hono"], ["stores", "Deno", "saves", "Bun"]];
+  const steps = [["saves", "Express", "stores", "Hono"], ...inFullRun(["stores", "Deno", "saves", "Bun"])];
   for (const [version, server, nextVersion, nextServer] of steps) {
     await t.step(`from ${server}, which ${version}, to ${nextServer}, which ${nextVersion}`, async () => {
       await rooms.begin(version, server);
@@ -38,7 +39,7 @@ Deno.test(skipIf(await missingServer("postgres"), "the manual's rooms lose no wr
     });
   }
 
-  await t.step("with WebSockets", async () => {
+  await ifFull(t.step)("with WebSockets", async () => {
     await rooms.begin("saves", "sockets");
     let connections = 0;
     async function chat(replica, room, over) {

@@ -168,7 +168,6 @@ const SCENES: Readonly<Record<string, Scene>> = {
   "members that cannot reach each other elect one through the witness": { kinds: BOTH, play: leadThroughWitness },
   "members that all have the same IP address elect one through the witness": {
     kinds: BOTH,
-    always: "postgres",
     async play(site) {
       await site.shareOneAddress();
       await leadThroughWitness(site);
