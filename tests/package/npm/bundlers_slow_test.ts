@@ -6,7 +6,7 @@ import { runtimeAt } from "../../../support/base/runtimes.ts";
 import { installPackages } from "../../../support/harness/packages.ts";
 import { createProject, emptyProject, installByDeno, testFile } from "./project.ts";
 
-const BUNDLERS = ["esbuild"];
+const BUNDLERS = ["esbuild", "webpack"];
 
 const node = await runtimeAt("Node", "node");
 const folder = await createProject(installByDeno);

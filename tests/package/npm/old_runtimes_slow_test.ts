@@ -18,7 +18,13 @@ const TOO_OLD = [
 const ENTRIES = Object.keys(config.exports).filter((entry) => entry !== "./worker").map((entry) =>
   config.name + entry.slice(1)
 );
-const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", POD_UID: "1", DEMOCRACY_SERVICE: "app" };
+const POD = {
+  POD_NAME: "app-0",
+  POD_IP: "::ffff:127.0.0.1",
+  POD_NAMESPACE: "shop",
+  POD_UID: "1",
+  DEMOCRACY_SERVICE: "app",
+};
 const STORES = {
   postgres: "postgres://127.0.0.1:1/shop",
   redis: "redis://127.0.0.1:1",

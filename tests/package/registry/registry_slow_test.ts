@@ -157,7 +157,7 @@ Deno.test("registry: a stranger runs the command line from JSR", async () => {
   assertEquals(outsider.drivers(), ["pg"]);
 });
 
-ifFull(Deno.test)("registry: the types of the package check where it is imported, and its jobs run", async () => {
+Deno.test("registry: the types of the package check where it is imported, and its jobs run", async () => {
   await using registry = await startRegistry();
   await using outsider = await stranger(`jsr:${name}`);
   const env = { JSR_URL: registry.url };

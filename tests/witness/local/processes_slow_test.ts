@@ -10,7 +10,7 @@ import { DENO, install, LocalProcesses, NODE } from "./local_processes.ts";
 
 const installed = await install();
 
-testMembers(installed, NODE, (name) => IS_FULL_RUN || !/survivor of three|node:cluster/u.test(name));
+testMembers(installed, NODE, (name) => IS_FULL_RUN || !name.includes("survivor of three"));
 await testProofs(installed, NODE);
 
 Deno.test("Deno: one thread of deno serve --parallel leads, also after the process is killed", async () => {

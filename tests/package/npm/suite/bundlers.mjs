@@ -1,4 +1,4 @@
-// The package with esbuild and Deno's own tools.
+// The package with esbuild, webpack and Deno's own tools.
 import assert from "node:assert/strict";
 import { access, mkdir, readdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -14,6 +14,7 @@ import {
   require,
   run,
   source,
+  testWebpack,
   TIMEOUT,
   WITH_WITNESS,
 } from "./bundling.mjs";
@@ -125,6 +126,8 @@ describe("bundlers", () => {
     assert.match(failed.stderr, /the worker in the file/);
     assert.doesNotMatch(/^WorkerError: .*/m.exec(failed.stderr)[0], /bundler/);
   });
+
+  testWebpack({ module: false });
 
   it("Deno runs the npm package with or without --allow-read", {
     ...TIMEOUT,

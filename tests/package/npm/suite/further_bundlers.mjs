@@ -1,4 +1,4 @@
-// The package with Rollup, Vite, Bun and webpack.
+// The package with Rollup, Vite, Bun and webpack's ES modules.
 import assert from "node:assert/strict";
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -35,7 +35,7 @@ describe("further bundlers", () => {
     });
   }
 
-  for (const module of [true, false]) testWebpack({ module });
+  testWebpack({ module: true });
 
   for (const noExternal of [true, undefined]) {
     it(`Vite (SSR), ${noExternal ? "with packages bundled" : "with external packages"}`, TIMEOUT, async () => {
