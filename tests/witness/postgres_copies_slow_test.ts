@@ -4,15 +4,7 @@ import { capture } from "../../support/base/process.ts";
 import { freePort, startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
-import {
-  ending,
-  openClient,
-  openPool,
-  type pg,
-  PG_VERSIONS,
-  POSTGRES_JS_VERSIONS,
-  postgresJs,
-} from "./postgres_clients.ts";
+import { ending, openClient, openPool, pg, PG_VERSIONS, POSTGRES_JS_VERSIONS, postgresJs } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";
 

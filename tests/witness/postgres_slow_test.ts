@@ -47,7 +47,7 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
       assert(await postgres(client).swap(text + index, undefined, text, NEVER));
       assertEquals(await postgres(client).read(text + index, NEVER), text);
     }
-    assertEquals(await administer(url, `SELECT value FROM ${TABLE}`), [text, text, text]);
+    assertEquals(await administer(url, `SELECT value FROM ${TABLE}`), LIBRARIES.map(() => text));
   },
 
   async "the search_path does not matter"({ url }) {

@@ -9,7 +9,10 @@ import { onAbort } from "../../base/abort.ts";
 import { destroySoon, ignore, type Owner } from "../connection/link.ts";
 import { type PostgresJsClient, type Query, throughPostgresJs } from "./client.ts";
 
-type Instance = PostgresJsClient & { end(options: object): Promise<void> };
+type Instance = PostgresJsClient & {
+  readonly options: { connect_timeout: number };
+  end(options: object): Promise<void>;
+};
 
 /** The default export of the package. */
 export type PostgresJsDriver = (urlOrOptions: string | object, options?: object) => Instance;
@@ -53,6 +56,12 @@ export async function openPostgresJs(
     socket,
     max: 1,
     connect_timeout: connectingTime / 1000,
+    // If the server is full, version 4 tries again, and gives the server's reason only once `connect_timeout` has passed.
+    // It asks for the backoff just before it checks that.
+    backoff(): number {
+      sql.options.connect_timeout = -1;
+      return 0;
+    },
     idle_timeout: null,
     max_lifetime: null,
     // The driver does not await its query for the types. If a close failed that query, the unhandled rejection would

@@ -6,7 +6,7 @@
 
 import { postgres } from "../../../src/witness/postgres.ts";
 import { type Server, startPgBouncer, startPostgres } from "../../../support/harness/servers.ts";
-import { openClient, openPool, pg, postgresJs } from "../postgres_clients.ts";
+import { openClient, openPool, pg, POSTGRES_JS_VERSIONS, postgresJs } from "../postgres_clients.ts";
 import { type Client, type Fault, NO_PROOFS, type Opened, PASSWORD, type Seat, type Store } from "./store.ts";
 
 const SETTINGS = "SELECT current_setting('lock_timeout') AS locks, current_setting('statement_timeout') AS statements";
@@ -23,6 +23,20 @@ function onPg(client: pg.Pool | pg.Client, { name }: Seat): Opened {
     use: async () => (await client.query(SETTINGS)).rows,
     idle: () => client.idleCount ?? 0,
     end: () => client.end(),
+  };
+}
+
+function onPostgresJs(driver: typeof postgresJs): Client {
+  return {
+    lendsIn: ["full"],
+    open(seat) {
+      const sql = driver(urlOf(seat), { max: 1 });
+      return {
+        witness: postgres(sql, { ...NO_PROOFS, schema: seat.name, driver }),
+        use: async () => [...await sql.unsafe(SETTINGS)],
+        end: () => sql.end({ timeout: 0 }),
+      };
+    },
   };
 }
 
@@ -77,17 +91,8 @@ export const POSTGRES: Store = {
       without: ["wrongPassword", "noPassword", "replica", "full", "restart"],
       open: async (seat) => onPg(await openClient(urlOf(seat)), seat),
     },
-    "postgres.js": {
-      lendsIn: ["full"],
-      open(seat) {
-        const sql = postgresJs(urlOf(seat), { max: 1 });
-        return {
-          witness: postgres(sql, { ...NO_PROOFS, schema: seat.name, driver: postgresJs }),
-          use: async () => [...await sql.unsafe(SETTINGS)],
-          end: () => sql.end({ timeout: 0 }),
-        };
-      },
-    },
+    "postgres.js": onPostgresJs(postgresJs),
+    "the oldest postgres.js": { ...onPostgresJs(POSTGRES_JS_VERSIONS.at(-1)!), isNightly: true },
   },
   start: startPair,
 };

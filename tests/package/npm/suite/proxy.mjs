@@ -9,13 +9,21 @@ import { promisify } from "node:util";
 
 const PROGRAM = fileURLToPath(new URL("./node_modules/.bin/democracy", import.meta.url));
 const ALONE = ["--source=127.0.0.1:0", "--peers=", "--interval=100ms", "--timeout=10s", "--quarantine=until-idle"];
-const LEADER = { id: "m0", source: "127.0.0.1:1", token: 1 };
+const STATE = {
+  id: "m0",
+  eligible: false,
+  members: [],
+  leading: false,
+  leader: { id: "m0", source: "127.0.0.1:1", token: 1 },
+  quorum: { voters: [] },
+  elections: [],
+};
 
 async function recorder() {
   const seen = [];
   const server = createServer(({ method, url, headers }, response) => {
     seen.push(`${method} ${url} ${headers.authorization ?? ""}`.trimEnd());
-    response.end(JSON.stringify({ id: "m0", eligible: false, members: [], leading: false, leader: LEADER }));
+    response.end(JSON.stringify(STATE));
   }).on("connect", ({ url }, socket) => {
     seen.push(`CONNECT ${url}`);
     socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n");
