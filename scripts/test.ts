@@ -2,7 +2,7 @@
  * `deno task test [--quick | --slow | --nightly | --failed] [FILE | FOLDER]... [FLAG]...`: runs the quick tests,
  * another group, or the files that failed in the last run. A folder without a group means all of its tests but the
  * nightly ones. Other flags go to `deno test`.
- * `--part=NAME` keeps only the files of that part of CI. `--full` lets the slow files play their repetitions too.
+ * `--part=NAME` keeps only the files of that part of CI. `--full` adds the slow tests' repetitions.
  * `--save-costs` stores what the slow files have cost.
  *
  * @module
@@ -12,6 +12,7 @@ import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { ROOT } from "../support/base/process.ts";
 import { lastFailed, saveFailed } from "./test/failed.ts";
+import { isFurther } from "./test/further.ts";
 import { type Group, groupOf, isIn, partOf, PARTS, testFiles } from "./test/groups.ts";
 import { runFiles } from "./test/run_files.ts";
 import { conclude } from "./test/tally.ts";
@@ -41,7 +42,9 @@ export function select(args: readonly string[]): { files: string[]; flags: strin
     if (found.length === 0) throw new RangeError(`"${place}" has no ${groups.join(" or ")} test`);
     return found;
   });
-  const files = places.length > 0 || args.includes("--failed") ? [...new Set(named)] : inGroups;
+  const files = places.length > 0 || args.includes("--failed")
+    ? [...new Set(named)]
+    : inGroups.filter((file) => args.includes("--full") || !isFurther(file));
   if (part === undefined) return { files, flags };
   if (!Object.hasOwn(PARTS, part)) {
     throw new RangeError(`--part must be one of ${Object.keys(PARTS).join(", ")}, got "${part}"`);

@@ -8,8 +8,8 @@ import { existsSync } from "node:fs";
 import { ROOT } from "../../support/base/process.ts";
 import { groupOf } from "./groups.ts";
 
-/** The processor seconds that all slow files may take together. With them, `.ci/run` ends in time on two cores. */
-export const SLOW_BUDGET = 2000;
+/** The processor seconds that the slow files of every change may take together. With them, `.ci/run` ends in time on two cores. */
+export const SLOW_BUDGET = 2700;
 
 const TABLE = `${ROOT}/scripts/test/costs.tsv`;
 const HEAD = "cpu\twall\tfile";

@@ -3,7 +3,6 @@
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { assertEquals, assertMatch } from "@std/assert";
 import pg from "npm:pg@8";
-import { sampleOf } from "../../support/base/full_run.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Command } from "../../support/harness/command.ts";
 import { ROOT } from "../../support/base/process.ts";
@@ -34,7 +33,7 @@ const MODES = {
   "a schedule": ["--job", "work", "--schedule", "@every 1s"],
 };
 
-for (const [what, flags] of sampleOf(MODES, "a service")) {
+for (const [what, flags] of Object.entries(MODES)) {
   Deno.test(`${what} whose release is removed exits with the cause, and the next release runs it`, async () => {
     using folder = temporaryFolder();
     const release = `${folder.cwd}/release`;

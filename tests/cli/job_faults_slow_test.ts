@@ -7,7 +7,6 @@ import type { Command } from "../../support/harness/command.ts";
 import { commandsLike } from "../../support/harness/doc_pages.ts";
 import { LACKS } from "../../support/harness/system.ts";
 import { sleep } from "../../support/harness/waiting.ts";
-import { ifFull, inFullRun } from "../../support/base/full_run.ts";
 import { skipIf } from "../tools.ts";
 import { SHOWS_GUARD, sweep } from "./guard_family.ts";
 import { JobStage, TIMEOUT, UNTIL_ALLOWED } from "./job_stage.ts";
@@ -32,7 +31,7 @@ Deno.test("after three failed attempts every member exits with 70, and a later s
   assertEquals(stage.log.at(-1), "mended");
 });
 
-ifFull(Deno.test)("a pause of the member costs an attempt, but not the last", UNIX, async () => {
+Deno.test("a pause of the member costs an attempt, but not the last", UNIX, async () => {
   await using stage = new JobStage();
   const member = stage.job(`echo "$DEMOCRACY_ATTEMPT"; [ "$DEMOCRACY_ATTEMPT" != 1 ] || exit 7; ${UNTIL_ALLOWED}`);
   for (const attempt of ["2", "3"]) {
@@ -46,7 +45,7 @@ ifFull(Deno.test)("a pause of the member costs an attempt, but not the last", UN
   assertMatch(member.stderr, /paused, blocked or without CPU/u);
 });
 
-ifFull(Deno.test)("a command that cannot be started fails three attempts", UNIX, async () => {
+Deno.test("a command that cannot be started fails three attempts", UNIX, async () => {
   await using stage = new JobStage();
   const [documented] = await commandsLike(/^democracy exec --witness local:billing --job \S+ -- \.\/migrate\.sh$/u);
   const member = stage.start(...documented.split(" ").slice(1));
@@ -55,27 +54,23 @@ ifFull(Deno.test)("a command that cannot be started fails three attempts", UNIX,
   assertMatch(member.stderr, /no such program[^\n]*\n$/u);
 });
 
-ifFull(Deno.test)(
-  "with fixed voters and --store, a killed runner's command ends before the next attempt",
-  UNIX,
-  async () => {
-    const peers = await freeAddresses(3);
-    await using stage = new JobStage({ DEMOCRACY_WITNESS: "", DEMOCRACY_STORE: "local:billing" });
-    const script = 'trap "" TERM; while echo "$DEMOCRACY_ATTEMPT"; [ "$DEMOCRACY_ATTEMPT" = 1 ]; do sleep 0.02; done';
-    const start = (source: string) => stage.job(script, "--source", source, "--peers", peers.join());
-    const members = peers.map(start);
-    await untilWaiting(stage, members);
-    const runner = await stage.runnerAmong(members);
-    await runner.kill();
-    assertEquals(await stage.codes(...members.filter((each) => each !== runner)), [0, 0], stage.output);
-    await runner.ended;
-    // Alone it has no quorum, and needs none.
-    assertEquals(await stage.codes(start(peers[0])), [0], stage.output);
-    assertEquals(stage.log.slice(stage.log.indexOf("2")), ["2"]);
-    const { code, stdout } = await stage.run("status", "--witness", "local:billing", "--json");
-    assertEquals([code, JSON.parse(stdout).jobs[0].last.attempt], [0, 2]);
-  },
-);
+Deno.test("with fixed voters and --store, a killed runner's command ends before the next attempt", UNIX, async () => {
+  const peers = await freeAddresses(3);
+  await using stage = new JobStage({ DEMOCRACY_WITNESS: "", DEMOCRACY_STORE: "local:billing" });
+  const script = 'trap "" TERM; while echo "$DEMOCRACY_ATTEMPT"; [ "$DEMOCRACY_ATTEMPT" = 1 ]; do sleep 0.02; done';
+  const start = (source: string) => stage.job(script, "--source", source, "--peers", peers.join());
+  const members = peers.map(start);
+  await untilWaiting(stage, members);
+  const runner = await stage.runnerAmong(members);
+  await runner.kill();
+  assertEquals(await stage.codes(...members.filter((each) => each !== runner)), [0, 0], stage.output);
+  await runner.ended;
+  // Alone it has no quorum, and needs none.
+  assertEquals(await stage.codes(start(peers[0])), [0], stage.output);
+  assertEquals(stage.log.slice(stage.log.indexOf("2")), ["2"]);
+  const { code, stdout } = await stage.run("status", "--witness", "local:billing", "--json");
+  assertEquals([code, JSON.parse(stdout).jobs[0].last.attempt], [0, 2]);
+});
 
 Deno.test("a job that finishes after SIGTERM exits with 0, and gets other signals meanwhile", UNIX, async () => {
   await using stage = new JobStage();
@@ -88,7 +83,7 @@ Deno.test("a job that finishes after SIGTERM exits with 0, and gets other signal
   assertEquals([await stage.codes(member), stage.log], [[0], ["1", "HUP"]], stage.output);
 });
 
-ifFull(Deno.test)("a command that outlasts --patience is stopped, and has not succeeded", UNIX, async () => {
+Deno.test("a command that outlasts --patience is stopped, and has not succeeded", UNIX, async () => {
   await using stage = new JobStage();
   const member = await stage.runnerAmong([stage.job(OBEYS, "--patience", "100ms")]);
   member.signal("SIGTERM");
@@ -104,7 +99,7 @@ Deno.test("a second Ctrl-C stops the command", UNIX, async () => {
   assertEquals([await stage.codes(member), stage.log], [[130], ["1", "TERM"]], stage.output);
 });
 
-for (const rerun of [true, ...inFullRun(false)]) {
+for (const rerun of [true, false]) {
   Deno.test(`a firing that outlasts --patience, with --rerun ${rerun}`, UNIX, async () => {
     await using stage = new JobStage({ DEMOCRACY_SCHEDULE: "* * * * * *", DEMOCRACY_CATCH_UP: "all" });
     const script = `echo "$DEMOCRACY_DUE_AT $DEMOCRACY_ATTEMPT"; ${UNTIL_ALLOWED}`;

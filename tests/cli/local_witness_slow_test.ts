@@ -8,7 +8,6 @@ import { sleep } from "../../support/harness/waiting.ts";
 import { formatRecord, parseRecord } from "../../src/wire/record_text.ts";
 import { local } from "../../src/witness/local.ts";
 import { commandsLike } from "../../support/harness/doc_pages.ts";
-import { ifFull } from "../../support/base/full_run.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands, eventOf, pageOf } from "./commands.ts";
 import { QUICK } from "../../support/harness/members.ts";
@@ -51,7 +50,7 @@ Deno.test("sidecar: the successor of a killed leader waits for its lease", UNIX,
   assertGreaterOrEqual(Date.parse(at), asked + remaining);
 });
 
-ifFull(Deno.test)(
+Deno.test(
   "a plain exec runs beside an exec --election that was there first, and again after a restart",
   UNIX,
   async () => {

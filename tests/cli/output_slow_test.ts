@@ -3,7 +3,6 @@
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch } from "@std/assert";
 import { OUTPUT } from "../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../support/base/runtimes.ts";
-import { sampleOf } from "../../support/base/full_run.ts";
 import { installByDeno } from "../package/npm/project.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Child } from "../../support/harness/child.ts";
@@ -128,7 +127,7 @@ Deno.test("the command's output", async (t) => {
   const { cwd } = folder;
   await installByDeno(cwd);
   const names = await recordReleases(`${cwd}/store`, 250);
-  for (const [name, runtime] of sampleOf(RUNTIMES, "Node")) {
+  for (const [name, runtime] of Object.entries(RUNTIMES)) {
     const cli = `${runtime} ${Deno.realPathSync(`${cwd}/node_modules/.bin/democracy`)}`;
     const shell = (script) => run(cwd, cli, script);
     await t.step(`${name}: a slow reader gets the whole result`, () => deliversResults(shell));

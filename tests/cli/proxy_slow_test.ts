@@ -38,7 +38,15 @@ await runCli(["--version"]);
 
 Deno.test("status, cordon and uncordon go direct", async () => {
   await using proxy = recorder();
-  await using sidecar = recorder({ id: "m0", eligible: false, members: [], leading: false, leader: null });
+  await using sidecar = recorder({
+    id: "m0",
+    eligible: false,
+    members: [],
+    leading: false,
+    leader: null,
+    quorum: { voters: [] },
+    elections: [],
+  });
   const environment = { ...through(proxy.url), DEMOCRACY_RESIGN_TOKEN: "sesame" };
   const ends = await Promise.all(
     ["status", "cordon", "uncordon"].map((verb) => runCli([verb, sidecar.url], environment)),

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { assert, assertEquals } from "@std/assert";
 import { docBlock } from "../../support/harness/doc_pages.ts";
-import { inFullRun } from "../../support/base/full_run.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { Child } from "../../support/harness/child.ts";
@@ -32,7 +31,7 @@ while True: work(os.environ["DEMOCRACY_TOKEN"])`;
 const WRAPPER = ["sh", "-c", 'timeout 1h setsid --wait "$@"; echo done', "sh"];
 
 for (const mode of ["exec", "sidecar"]) {
-  await toolTest(PYTHON, `with ${mode}, it works in one place through each fault`, async () => {
+  await toolTest(PYTHON, `with ${mode}, it works in one place through a stop, a kill, a pause and a cut`, async () => {
     using folder = temporaryFolder();
     const log = `${folder.cwd}/log`;
     writeFileSync(log, "");
@@ -63,7 +62,7 @@ for (const mode of ["exec", "sidecar"]) {
     };
 
     let leader = await successorOf();
-    for (const fault of ["SIGTERM", "SIGKILL", ...inFullRun("SIGSTOP", "cut")]) {
+    for (const fault of ["SIGTERM", "SIGKILL", "SIGSTOP", "cut"] as const) {
       const former = leader;
       if (fault === "cut") relay.passes = parting(new Set([former]));
       else members[former].signal(fault);

@@ -50,7 +50,7 @@ function shopOf(election, webs = 1) {
 
 const isToVoter = (from, to) => Math.min(from, to) <= VOTERS.length && Math.max(from, to) === WORKER;
 
-for (const election of [DEFAULT_ELECTION, "outbox"]) {
+for (const election of [DEFAULT_ELECTION, ...inFullRun("outbox")]) {
   const kind = election || "default";
 
   Deno.test(`${kind}: a worker that is cut off from the voters gets no lead, and has it back once the cut heals`, () => {

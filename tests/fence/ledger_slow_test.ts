@@ -1,7 +1,6 @@
 /** Real processes keep a ledger through faults, and nothing in it is doubled or missing. */
 
 import { assert, assertEquals } from "@std/assert";
-import { ifFull, IS_FULL_RUN } from "../../support/base/full_run.ts";
 import { eventually } from "../witness/support.ts";
 import { ledgerTest } from "./ledger.ts";
 
@@ -11,8 +10,8 @@ const works = ["leader", "credits"];
 
 await ledgerTest("kills, freezes, a rolling deploy and a flushed witness do no damage", { works }, async (ledger) => {
   await ledger.start(3);
-  for (const [index, point] of POINTS.entries()) {
-    for (const work of IS_FULL_RUN ? works : [works[index % works.length]]) {
+  for (const point of POINTS) {
+    for (const work of works) {
       for (const signal of ["SIGKILL", "SIGSTOP"] as const) await ledger.fault(work, signal, point);
     }
   }
@@ -41,7 +40,7 @@ await ledgerTest("a late successor ends the commit of a frozen leader", { works:
   await ledger.assertSound("leader", 1);
 });
 
-await ifFull(ledgerTest)(
+await ledgerTest(
   "without the fence, a freeze loses updates",
   { works: ["leader"], isFenced: false },
   async (ledger) => {
@@ -52,15 +51,11 @@ await ifFull(ledgerTest)(
   },
 );
 
-await ifFull(ledgerTest)(
-  "without the fence, a kill pays twice",
-  { works: ["credits"], isFenced: false },
-  async (ledger) => {
-    await ledger.start(2);
-    await ledger.fault("credits", "SIGKILL", "after the commit");
-    assert((await ledger.audit("credits")).doubled > 0);
-  },
-);
+await ledgerTest("without the fence, a kill pays twice", { works: ["credits"], isFenced: false }, async (ledger) => {
+  await ledger.start(2);
+  await ledger.fault("credits", "SIGKILL", "after the commit");
+  assert((await ledger.audit("credits")).doubled > 0);
+});
 
 await ledgerTest(
   "two leaders without a quorum lose no update",
@@ -88,24 +83,20 @@ await ledgerTest("a firing, and a trigger between its retries, pay once each", {
   assertEquals(await ledger.assertSound("bonus"), ledger.numbers("bonus owes"));
 });
 
-await ifFull(ledgerTest)(
-  "a job books 10 000 rows once, through three deploys",
-  { works: ["backfill"] },
-  async (ledger) => {
-    await ledger.start();
-    for (const deploy of [1, 2, 3]) {
-      const [old] = ledger.replicas;
-      await ledger.hears("backfill awaits a deploy", 0, old);
-      await ledger.deploy();
-      // Its last batch has begun after the abort.
-      await ledger.hears(`backfill books ${deploy * 3000 - 99}`, 0, old);
-    }
-    await ledger.hears("backfill has succeeded", 0);
-    await ledger.stop();
+await ledgerTest("a job books 10 000 rows once, through three deploys", { works: ["backfill"] }, async (ledger) => {
+  await ledger.start();
+  for (const deploy of [1, 2, 3]) {
+    const [old] = ledger.replicas;
+    await ledger.hears("backfill awaits a deploy", 0, old);
+    await ledger.deploy();
+    // Its last batch has begun after the abort.
+    await ledger.hears(`backfill books ${deploy * 3000 - 99}`, 0, old);
+  }
+  await ledger.hears("backfill has succeeded", 0);
+  await ledger.stop();
 
-    // The witness forgets the success, so the job runs again.
-    assert((await ledger.pool.query(FLUSH)).rowCount);
-    await Promise.all([ledger.hears("backfill finds it done"), ledger.start()]);
-    assertEquals((await ledger.assertSound("backfill", 1)).length, 10_000);
-  },
-);
+  // The witness forgets the success, so the job runs again.
+  assert((await ledger.pool.query(FLUSH)).rowCount);
+  await Promise.all([ledger.hears("backfill finds it done"), ledger.start()]);
+  assertEquals((await ledger.assertSound("backfill", 1)).length, 10_000);
+});

@@ -2,7 +2,6 @@
 
 import { assert, assertAlmostEquals, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
 import { jobAdmin, jobsOf, schedule } from "../../src/jobs/mod.ts";
-import { inFullRun } from "../../support/base/full_run.ts";
 import { cluster, EVERY_MINUTE, SECOND, through } from "./scene.ts";
 import { fleet, settled } from "../protocol/witness/fleet.ts";
 
@@ -26,7 +25,7 @@ for (const [outage, span, monthly] of [[undefined, 5 * MINUTE, 1_036_800], [3 * 
   });
 }
 
-for (const size of [1, ...inFullRun(3)]) {
+for (const size of [1, 3]) {
   Deno.test(`with an outage of an hour, a cluster of ${size} reads every ten minutes`, async () => {
     await using scene = await settled(size, HOURLY);
     await scene.run(MINUTE);

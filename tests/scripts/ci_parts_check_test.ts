@@ -4,10 +4,12 @@ import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { parse } from "yaml";
 import { capture, ROOT } from "../../support/base/process.ts";
 import { select } from "../../scripts/test.ts";
+import { isFurther } from "../../scripts/test/further.ts";
 import { testFiles } from "../../scripts/test/groups.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 
-const isSlow = (file) => file.endsWith("_slow_test.ts");
+const SLOW = testFiles().filter((file) => file.endsWith("_slow_test.ts"));
+const ON_EVERY_CHANGE = SLOW.filter((file) => !isFurther(file));
 
 /** Runs `.ci/run` with a Deno that is the script `deno`, and an installer that only prints its arguments. */
 async function outputOf(jobs, deno, env) {
@@ -29,14 +31,14 @@ async function slowFilesOf(jobs) {
 }
 
 for (const [workflow, name] of [["ci", "slow"], ["nightly", "full"], ["nightly", "newest"], ["release", "full"]]) {
-  Deno.test(`the jobs "${name}" of ${workflow}.yml together run every slow file exactly once`, async () => {
+  Deno.test(`the jobs "${name}" of ${workflow}.yml together run each of their slow files once`, async () => {
     const { jobs } = parse(Deno.readTextFileSync(`${ROOT}/.github/workflows/${workflow}.yml`));
-    assertEquals(await slowFilesOf(jobs[name].strategy.matrix.job), testFiles().filter(isSlow));
+    assertEquals(await slowFilesOf(jobs[name].strategy.matrix.job), name === "full" ? SLOW : ON_EVERY_CHANGE);
   });
 }
 
-Deno.test(".ci/run without arguments runs every slow file", async () => {
-  assertEquals(await slowFilesOf([]), testFiles().filter(isSlow));
+Deno.test(".ci/run without arguments runs the slow files of every change", async () => {
+  assertEquals(await slowFilesOf([]), ON_EVERY_CHANGE);
 });
 
 Deno.test("only the quick tests of .ci/run begin with empty caches", async () => {

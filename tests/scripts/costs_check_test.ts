@@ -1,5 +1,6 @@
 import { assertEquals, assertLessOrEqual } from "@std/assert";
 import { SLOW_BUDGET, storedCosts } from "../../scripts/test/costs.ts";
+import { FURTHER, isFurther } from "../../scripts/test/further.ts";
 import { groupOf, testFiles } from "../../scripts/test/groups.ts";
 
 const costs = storedCosts();
@@ -10,6 +11,11 @@ Deno.test("each slow file has a stored cost", () => {
 });
 
 Deno.test("the stored costs fit the budget of CI", () => {
-  const total = costs.values().reduce((sum, { cpu }) => sum + cpu, 0);
-  assertLessOrEqual(total, SLOW_BUDGET, "leave some repetition to a full run, with support/base/full_run.ts");
+  const total = costs.entries().reduce((sum, [file, { cpu }]) => isFurther(file) ? sum : sum + cpu, 0);
+  assertLessOrEqual(total, SLOW_BUDGET, "leave some repetition to a full run, as tests/README.md says");
+});
+
+Deno.test("each file that waits for a full run exists, and so does its feature's test on every change", () => {
+  assertEquals(Object.entries(FURTHER).flat(2).filter((file) => !costs.has(file)), []);
+  assertEquals(Object.keys(FURTHER).filter(isFurther), []);
 });

@@ -210,7 +210,7 @@ Deno.test("task: only --full and a nightly file play the repetitions, whatever t
 });
 
 Deno.test("task: each file is in one group, and paths and flags narrow it", () => {
-  const grouped = [[], ["--slow"], ["--nightly"]].flatMap((args) => select(args).files);
+  const grouped = [[], ["--slow", "--full"], ["--nightly"]].flatMap((args) => select(args).files);
   assertEquals(grouped.sort(), testFiles().filter((file) => groupOf(file) !== "check"));
   const { files, flags } = select(["--filter", "tests", "./tests/protocol/simulation/", "--", "update"]);
   assertEquals(flags, ["--filter", "tests", "--", "update"]);

@@ -3,7 +3,6 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { KV_TOKEN, startKvConnect } from "../../support/harness/deno_kv_servers.ts";
 import { capture, LOOPBACK_ONLY, type RunResult } from "../../support/base/process.ts";
-import { inFullRun } from "../../support/base/full_run.ts";
 import { installBundle } from "../bundled.ts";
 import { QUICK } from "../../support/harness/members.ts";
 import { until } from "../../support/harness/waiting.ts";
@@ -43,7 +42,7 @@ await serverTest([], "denoKv: processes of Deno and Node open a new database at 
   await using file = await DENO_KV_FILE.start();
   await using server = await startKvConnect();
   Deno.env.set("DENO_KV_ACCESS_TOKEN", KV_TOKEN);
-  for (const url of [file.url, ...inFullRun(server.url)]) {
+  for (const url of [file.url, server.url]) {
     const program = `const witness = denoKv(${JSON.stringify(url)}, { proofs: false });
       for (let added = 0; added < 50;) {
         const text = await witness.read("count", signal);

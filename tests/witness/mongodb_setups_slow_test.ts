@@ -6,7 +6,6 @@ import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
 import { tested } from "../../support/base/versions.ts";
-import { IS_FULL_RUN } from "../../support/base/full_run.ts";
 import { checkDrivers } from "./mongodb_drivers.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
@@ -104,7 +103,7 @@ await serverTest(["mongodb"], "mongodb: crashes and programs on a standalone ser
 
   await t.step("a swap survives a crash that follows at once", async () => {
     // Without the wait for the journal, about every second swap is lost.
-    for (let round = 0; round < (IS_FULL_RUN ? 8 : 2); round++) {
+    for (let round = 0; round < 8; round++) {
       assert(await mongoWitness(server.url).swap(`crash-${round}`, undefined, "kept", NEVER));
       await server.stop();
       await server.start();

@@ -12,7 +12,7 @@ import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
 import { tested } from "../../support/base/versions.ts";
-import { ifFull, inFullRun } from "../../support/base/full_run.ts";
+import { inFullRun } from "../../support/base/full_run.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { promises } from "./mysql_clients.ts";
 import { byUrl, openSql, outcomeAt, runTraps } from "./mysql_traps.ts";
@@ -67,7 +67,7 @@ await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", as
     assert(ok, stderr);
     assertMatch(stdout, /Leading under token \d+/u);
   });
-  await ifFull(step)("a burst queues, even for one connection", async () => {
+  await step("a burst queues, even for one connection", async () => {
     await sql("CREATE USER single WITH MAX_USER_CONNECTIONS 1; GRANT ALL ON app.* TO single");
     for (const login of ["shop", "single"]) {
       const witness = byUrl(server.url.replace("root", login));
@@ -99,7 +99,7 @@ await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", as
   });
 });
 
-await ifFull(serverTest)(["mariadb", "rsync"], "mysql: two nodes of Galera are one store", async () => {
+await serverTest(["mariadb", "rsync"], "mysql: two nodes of Galera are one store", async () => {
   const start = async (port: number, peer: string): Promise<Server> =>
     await startMariadb({
       settings: {
@@ -119,7 +119,7 @@ await ifFull(serverTest)(["mariadb", "rsync"], "mysql: two nodes of Galera are o
   await assertOneStore(first, second);
 }, await missingGalera());
 
-await ifFull(serverTest)(["mysql"], "mysql: two primaries of Group Replication are one store", async () => {
+await serverTest(["mysql"], "mysql: two primaries of Group Replication are one store", async () => {
   const ports = [await freePort(), await freePort()];
   const start = (port: number): Promise<Server> =>
     startMysql({

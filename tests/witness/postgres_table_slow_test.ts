@@ -259,6 +259,6 @@ await serverTest(["postgres", "pgbouncer"], "the table: a race behind PgBouncer 
     members.push(witnessOf(stack.use(await open(bouncer.url)), members.length > 0 ? { schema: "public" } : {}));
   }
   const outcomes = (await race(server.url, members)).map((outcome) => Object(outcome).value);
-  assertEquals([outcomes.sort(), await tablesIn(server.url)], [[false, false, true], [OWN]]);
+  assertEquals([outcomes.sort(), await tablesIn(server.url)], [[...members.slice(1).map(() => false), true], [OWN]]);
   assertEquals(await administer(server.url, "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"), []);
 });

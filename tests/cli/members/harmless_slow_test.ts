@@ -2,7 +2,6 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { LAST_RELEASE } from "../../../scripts/release/releases.ts";
-import { ifFull, inFullRun } from "../../../support/base/full_run.ts";
 import { loadRelease, whyNoHistory } from "../../package/releases/history.ts";
 import { MODULES } from "../../protocol/virtual_cluster.ts";
 import { skipIf } from "../../tools.ts";
@@ -46,7 +45,7 @@ async function askOften(stage, times) {
 
 // With six members, a seventh would raise the number of voters. With ten, an eleventh would end the full mesh.
 for (const [name, kind] of Object.entries(KINDS)) {
-  for (const size of kind.hasWitness ? [6, ...inFullRun(2, 10)] : [3]) {
+  for (const size of kind.hasWitness ? [2, 6, 10] : [3]) {
     Deno.test(`${size} members with ${name} change nothing for questions that overlap their heartbeats`, async () => {
       // With a given outage, the cluster does not settle in the middle of the test.
       await using stage = await SurveyedCluster.start(
@@ -124,7 +123,7 @@ for (const name of ["a witness", "fixed voters"]) {
   });
 }
 
-ifFull(Deno.test)("30 members and a long list of elections arrive whole, although datagrams are lost", async () => {
+Deno.test("30 members and a long list of elections arrive whole, although datagrams are lost", async () => {
   await using stage = await SurveyedCluster.start({ ...KINDS["a witness"], size: 30 });
   for (let index = 0; index < 900; index++) stage.members[0].election(`${"a long name ".repeat(5)}${index}`);
   await stage.advance(5000);

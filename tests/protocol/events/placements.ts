@@ -58,3 +58,6 @@ export const PARTS = {
     on("abc", "fixed", FIXED, { isYoung: true }),
   ],
 };
+
+/** The columns that every change plays. A full run plays all. */
+export const ON_EVERY_CHANGE = ["aab", "Postgres", "local", "fixed"];

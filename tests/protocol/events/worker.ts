@@ -2,11 +2,11 @@
 
 import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { eventsFor } from "./events.ts";
-import { PARTS } from "./placements.ts";
+import { ON_EVERY_CHANGE, PARTS } from "./placements.ts";
 import { play } from "./play.ts";
 import { cellOf } from "./table.ts";
 
-/** Large clusters take most of the time. Only a full run has their columns. */
+/** Large clusters take most of the time. */
 const seedsOf = ({ machines }) => machines.length < 5 ? [0, 1, 2] : [0, 1];
 
 function cellsOf(placement) {
@@ -16,4 +16,4 @@ function cellsOf(placement) {
   });
 }
 
-self.postMessage(PARTS[self.name].filter(({ machines }) => IS_FULL_RUN || machines.length < 5).flatMap(cellsOf));
+self.postMessage(PARTS[self.name].filter(({ name }) => IS_FULL_RUN || ON_EVERY_CHANGE.includes(name)).flatMap(cellsOf));

@@ -1,7 +1,6 @@
 /** A press acts on what the user aimed at, or asks first. */
 
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
-import { inFullRun } from "../../../support/base/full_run.ts";
 import { browserTest } from "./chromium.ts";
 import { DESKTOP, FAILED, openStage, PHONE } from "./stage.ts";
 
@@ -23,7 +22,7 @@ async function pushDown(stage) {
 }
 
 browserTest("Pause asks first if the rows have grown beneath the pointer or the finger", async (browser) => {
-  for (const device of [PHONE, ...inFullRun(DESKTOP)]) {
+  for (const device of [DESKTOP, PHONE]) {
     await using stage = await openStage(browser, NAMES, device);
     const place = await stage.placeOf(stage.button("Pause: c"));
     if (device === DESKTOP) await stage.page.mouse.move(...place);
@@ -86,7 +85,7 @@ browserTest("Retry names its firing, and warns if another has taken its place", 
 });
 
 browserTest("a stray second press asks, but a user whose page is steady is never asked", async (browser) => {
-  for (const device of [DESKTOP, ...inFullRun({ ...PHONE, viewport: { width: 390, height: 700 } })]) {
+  for (const device of [DESKTOP, { ...PHONE, viewport: { width: 390, height: 700 } }]) {
     await using stage = await openStage(browser, [...NAMES, ..."fghijklmnop"], device);
     const press = async (name) => {
       await stage.button(name).scrollIntoViewIfNeeded();

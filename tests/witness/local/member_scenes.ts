@@ -112,7 +112,7 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
   },
 };
 
-/** Whether every change plays this scene in Deno and Bun too. The others follow at night. */
+/** Whether the slow tests play this scene in Deno and Bun too. The others follow at night. */
 export function isInEveryRuntime(name: string): boolean {
   return /survivor of two|--watch/u.test(name);
 }

@@ -2,7 +2,6 @@
 
 import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../../support/base/runtimes.ts";
-import { ifFull } from "../../../support/base/full_run.ts";
 import { assertNoWait, isInEveryRuntime, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, type Runner } from "./local_processes.ts";
@@ -18,4 +17,4 @@ for (const runner of runners) {
 
 Deno.test("Node: nobody waits for the lease of a killed leader", () => assertNoWait(installed, NODE));
 
-ifFull(Deno.test)("Node: PM2 starts, reloads, scales and kills members", () => pm2Scene(installed, "node"));
+Deno.test("Node: PM2 starts, reloads, scales and kills members", () => pm2Scene(installed, "node"));

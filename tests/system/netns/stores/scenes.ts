@@ -17,7 +17,7 @@ type Kind = "postgres" | "redis";
 interface Scene {
   /** The stores that it applies to. */
   readonly kinds: readonly Kind[];
-  /** The store with which it runs for every change, if any. With the others it runs nightly. */
+  /** The store with which the slow file runs it, if any. With the others it runs nightly. */
   readonly always?: Kind;
   readonly losesData?: true;
   play(site: Site, kind: Kind): Promise<void>;
@@ -175,7 +175,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   },
 };
 
-/** Registers the scenes that run for every change, or else the others. */
+/** Registers the scenes of the slow file, or else the others. */
 export async function registerScenes(isNightly: boolean): Promise<void> {
   const obstacle = await reasonAgainst();
   // The namespaces cannot reach a registry.
