@@ -11,7 +11,7 @@ import { freePort, type Server } from "../../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
-import { tested } from "../../support/base/versions.ts";
+import { oldest, tested } from "../../support/base/versions.ts";
 import { inFullRun } from "../../support/base/full_run.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { promises } from "./mysql_clients.ts";
@@ -76,7 +76,9 @@ await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", as
       assert(outcomes.every(Boolean));
     }
   });
-  for (const name of tested("mysql2").flatMap((name) => [name, `${name}/promise`])) {
+  // The oldest version's `mysql2/promise` has the exports of version 2, and is refused as a driver like that one.
+  const promised = tested("mysql2").filter((name) => name !== oldest("mysql2")).map((name) => `${name}/promise`);
+  for (const name of [...tested("mysql2"), ...promised]) {
     await step(name, async () => {
       const driver = (await import(`npm:${name}`)).default;
       const address = url.replace("mariadb:", "mysql:");
@@ -181,7 +183,7 @@ await serverTest(["mariadb"], "mysql: no version of the driver skips the check o
     const read = (query) => mysql(`${url}?ssl-ca=${folder.cwd}/server.crt&${query}`, options).read("k", NEVER);
     for (const query of ["ssl-mode=VERIFY_IDENTITY", "ssl=true", 'ssl={"verifyIdentity":true}']) {
       const { message } = await assertRejects(() => read(query), Error, undefined, version);
-      assertMatch(message, version === "2.3.3" ? /install mysql2 3/u : /use a host that the certificate names/u);
+      assertMatch(message, version === "mysql2@2.3.3" ? /install mysql2 3/u : /use a host that the certificate names/u);
     }
   }
 });

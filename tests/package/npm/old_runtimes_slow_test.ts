@@ -22,7 +22,7 @@ const POD = {
   POD_NAME: "app-0",
   POD_IP: "::ffff:127.0.0.1",
   POD_NAMESPACE: "shop",
-  POD_UID: "1",
+  POD_UID: crypto.randomUUID(),
   DEMOCRACY_SERVICE: "app",
 };
 const STORES = {
