@@ -27,7 +27,7 @@ export const VERSIONS: Readonly<Record<string, readonly string[]>> = {
   "@koa/cors": ["5"],
   "@mikro-orm/*": ["7", "6.6.17"],
   "@nestjs/*": ["12", "11"],
-  "@opentelemetry/api": ["1"],
+  "@opentelemetry/api": ["1.10"],
   "@opentelemetry/context-async-hooks": ["3"],
   "@opentelemetry/sdk-trace": ["3"],
   "@opentelemetry/sdk-trace-node": ["2"],

@@ -8,8 +8,10 @@ import { installWith } from "../../../support/harness/packages.ts";
 import { reasonAgainstSandbox, runInSandbox } from "../../../support/kubernetes/pods/sandbox.ts";
 import { serverTest } from "../support.ts";
 import { AGENT_PACKAGES } from "./agents.ts";
+import { oldest } from "../../../support/base/versions.ts";
 
-const DRIVERS = ["pg", "postgres", "knex", "mysql2", "ioredis", "redis", "mongodb"];
+/** Not every agent patches the latest release of `postgres` and `mongodb`, and an unpatched driver would show nothing. */
+const DRIVERS = ["pg", oldest("postgres"), "knex", "mysql2", "ioredis", "redis", oldest("mongodb")];
 
 await serverTest(
   ["postgres", "mariadb", "redis", "mongodb"],
