@@ -183,7 +183,7 @@ await serverTest(["mariadb"], "mysql: no version of the driver skips the check o
     const read = (query) => mysql(`${url}?ssl-ca=${folder.cwd}/server.crt&${query}`, options).read("k", NEVER);
     for (const query of ["ssl-mode=VERIFY_IDENTITY", "ssl=true", 'ssl={"verifyIdentity":true}']) {
       const { message } = await assertRejects(() => read(query), Error, undefined, version);
-      assertMatch(message, version === "mysql2@2.3.3" ? /install mysql2 3/u : /use a host that the certificate names/u);
+      assertMatch(message, version.endsWith("2.3.3") ? /install mysql2 3/u : /use a host that the certificate names/u);
     }
   }
 });
