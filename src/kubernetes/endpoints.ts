@@ -42,50 +42,70 @@ export interface Found {
   readonly size: number | undefined;
 }
 
-interface Collector {
-  readonly ipv4: Set<string>;
-  readonly ipv6: Set<string>;
-  readonly names: Map<string, string>;
-  readonly terminating: Set<string>;
-  readonly serving: Map<string, boolean>;
-  readonly zones: Map<string, string>;
-  readonly withPort: Set<string>;
-  size: number | undefined;
-}
-
-function collector(): Collector {
-  return {
-    ipv4: new Set(),
-    ipv6: new Set(),
-    names: new Map(),
-    terminating: new Set(),
-    serving: new Map(),
-    zones: new Map(),
-    withPort: new Set(),
-    size: undefined,
-  };
-}
-
 /** One pod, as an EndpointSlice or an Endpoints object lists it. */
 interface Endpoint {
   readonly ip: unknown;
   readonly name: string | undefined;
+  /** A StatefulSet gives a new pod the name of the one that it replaces. */
+  readonly uid: string | undefined;
+  /** Whether `including` admits it. One that is left out still keeps other pods from its address. */
+  readonly isIncluded: boolean;
   readonly hasPort: boolean;
   readonly zone?: string;
   readonly isTerminating?: boolean;
   readonly serving?: unknown;
 }
 
-function collect(found: Collector, { ip, name, hasPort, zone, isTerminating, serving }: Endpoint, port: number): void {
-  const host = typeof ip === "string" ? canonicalHost(ip) : undefined;
+/** The endpoints by canonical `ip:port`. Those at one address are all of one pod. */
+type Pods = Map<string, { readonly family: "ipv4" | "ipv6"; readonly endpoints: Endpoint[] }>;
+
+/**
+ * Adds an endpoint, unless another pod has a better claim to its address. A pod that is stuck in Terminating stays
+ * listed after its IP has gone to a new pod. One pod can be listed twice, while it moves between two slices.
+ */
+function collect(pods: Pods, endpoint: Endpoint, port: number): void {
+  const host = typeof endpoint.ip === "string" ? canonicalHost(endpoint.ip) : undefined;
   if (host === undefined) return;
   const address = formatAddress({ ...host, port });
-  found[host.kind].add(address);
-  if (name !== undefined) found.names.set(address, name);
-  if (hasPort) found.withPort.add(address);
-  if (zone) found.zones.set(address, zone);
-  if (isTerminating) found.terminating.add(address);
-  if (typeof serving === "boolean") found.serving.set(address, serving);
+  const known = pods.get(address)?.endpoints;
+  if (known !== undefined && isSamePod(known[0]!, endpoint)) known.push(endpoint);
+  else if (known === undefined || claimOf([endpoint]) > claimOf(known)) {
+    pods.set(address, { family: host.kind, endpoints: [endpoint] });
+  }
+}
+
+function isSamePod(one: Endpoint, other: Endpoint): boolean {
+  return one.name === other.name && one.uid === other.uid;
+}
+
+/** Ranks the pods at one address: first one that is not terminating, and then one that is serving. */
+function claimOf(endpoints: readonly Endpoint[]): number {
+  return (endpoints.some(({ isTerminating }) => isTerminating) ? 0 : 2) + Number(endpoints.at(-1)!.serving !== false);
+}
+
+function foundIn(pods: Pods, size: number | undefined): Found {
+  const found = {
+    ipv4: new Set<string>(),
+    ipv6: new Set<string>(),
+    names: new Map<string, string>(),
+    terminating: new Set<string>(),
+    serving: new Map<string, boolean>(),
+    zones: new Map<string, string>(),
+    withPort: new Set<string>(),
+    size,
+  };
+  for (const [address, { family, endpoints }] of pods) {
+    for (const { name, isIncluded, hasPort, zone, isTerminating, serving } of endpoints) {
+      if (!isIncluded) continue;
+      found[family].add(address);
+      if (name !== undefined) found.names.set(address, name);
+      if (hasPort) found.withPort.add(address);
+      if (zone) found.zones.set(address, zone);
+      if (isTerminating) found.terminating.add(address);
+      if (typeof serving === "boolean") found.serving.set(address, serving);
+    }
+  }
+  return found;
 }
 
 /** Whether a slice or a subset has the port. */
@@ -113,25 +133,26 @@ export function includes(including: Including, conditions: unknown): boolean {
  * Reads the replica count from an object's label. Slices can disagree during a change, and the larger count is the safe
  * one.
  */
-function readSize(found: Collector, object: unknown): void {
+function sizeWith(size: number | undefined, object: unknown): number | undefined {
   const text = textAt(object, "metadata", "labels", CLUSTER_SIZE);
-  if (text === undefined || !/^[1-9]\d{0,3}$/u.test(text)) return;
-  found.size = Math.max(found.size ?? 0, Number(text));
+  return text !== undefined && /^[1-9]\d{0,3}$/u.test(text) ? Math.max(size ?? 0, Number(text)) : size;
 }
 
 /** Reads EndpointSlices (discovery.k8s.io/v1): a Service has one or more for each family. */
 export function readSlices(slices: Iterable<unknown>, rules: EndpointRules): Found {
-  const found = collector();
+  const pods: Pods = new Map();
+  let size: number | undefined;
   for (const slice of slices) {
     if (textAt(slice, "addressType") === "FQDN") continue;
-    readSize(found, slice);
+    size = sizeWith(size, slice);
     const hasPort = listsPort(slice, rules.port);
     for (const endpoint of listAt(slice, "endpoints")) {
-      if (!includes(rules.including, at(endpoint, "conditions"))) continue;
-      collect(found, {
+      collect(pods, {
         // All addresses of one endpoint are the same pod, and the API says to use the first.
         ip: listAt(endpoint, "addresses")[0],
         name: textAt(endpoint, "targetRef", "name"),
+        uid: textAt(endpoint, "targetRef", "uid"),
+        isIncluded: includes(rules.including, at(endpoint, "conditions")),
         hasPort,
         zone: textAt(endpoint, "zone"),
         isTerminating: at(endpoint, "conditions", "terminating") === true,
@@ -139,21 +160,23 @@ export function readSlices(slices: Iterable<unknown>, rules: EndpointRules): Fou
       }, rules.port);
     }
   }
-  return found;
+  return foundIn(pods, size);
 }
 
 /** Reads Endpoints (v1), which distinguish only ready from not ready. */
 export function readEndpoints(objects: Iterable<unknown>, rules: EndpointRules): Found {
-  const found = collector();
+  const pods: Pods = new Map();
+  let size: number | undefined;
   const lists = rules.including === "running" ? ["addresses", "notReadyAddresses"] : ["addresses"];
   for (const object of objects) {
-    readSize(found, object);
+    size = sizeWith(size, object);
     for (const subset of listAt(object, "subsets")) {
       const hasPort = listsPort(subset, rules.port);
       for (const address of lists.flatMap((list) => listAt(subset, list))) {
-        collect(found, { ip: textAt(address, "ip"), name: textAt(address, "targetRef", "name"), hasPort }, rules.port);
+        const [name, uid] = [textAt(address, "targetRef", "name"), textAt(address, "targetRef", "uid")];
+        collect(pods, { ip: textAt(address, "ip"), name, uid, isIncluded: true, hasPort }, rules.port);
       }
     }
   }
-  return found;
+  return foundIn(pods, size);
 }
