@@ -1,7 +1,7 @@
 /**
  * _Mints_ fencing tokens: requests them from the option `fencing`, with a deadline, when this member has won an
  * election. After a failure the member resigns and _stands aside_, so that another member can try. For a longer time it
- * is also a _last resort_, which leads only if no other member can.
+ * is also _demoted_: it leads only if no other member with the same work can.
  *
  * @module
  */
@@ -30,10 +30,10 @@ const DEADLINE = { timeouts: 5, least: 5000, most: 60_000 };
  */
 const MAX_ASIDE = 30_000;
 /**
- * How long a member is a last resort after a failed mint, in ms. It doubles with each failure in a row, because the
+ * How long a member is demoted after a failed mint, in ms. It doubles with each failure in a row, because the
  * election has no working leader during each attempt that fails.
  */
-const AS_LAST_RESORT = { first: 30_000, longest: 480_000 };
+const DEMOTION = { first: 30_000, longest: 480_000 };
 
 /** Calls a member's `fencing`. It limits concurrent requests, so that many elections do not flood the server. */
 export class Minter {
@@ -138,7 +138,7 @@ export class Minting {
     return this.#term;
   }
 
-  /** Why the last request failed. It is set for as long as the member should be a last resort. */
+  /** Why the last request failed. It is set for as long as the member is demoted. */
   get failure(): string | undefined {
     return this.#failure?.text;
   }
@@ -150,8 +150,7 @@ export class Minting {
     if (term === null) return;
     const { signal } = this.#current = new AbortController();
     try {
-      // The deadline is doubled only while this member is a last resort. It is then elected only if no other member can
-      // lead, so the longer wait keeps no other member from leading.
+      // The deadline is doubled only while this member is demoted, so the longer wait keeps no peer from the same work.
       const token = await this.#minter.mint({ ...this.#for, term, signal }, this.#failure ? this.#aside.failures : 0);
       if (signal.aborted) return;
       this.#term = undefined;
@@ -170,7 +169,7 @@ export class Minting {
   }
 
   #fail(term: number, error: unknown): void {
-    const ms = doubled(AS_LAST_RESORT.first, this.#aside.failures, AS_LAST_RESORT.longest);
+    const ms = doubled(DEMOTION.first, this.#aside.failures, DEMOTION.longest);
     const text = isError(error) ? error.message : describe(error);
     this.#term = undefined;
     this.#failure?.cancel();

@@ -3,8 +3,9 @@
  * link to the voters. Each such try leaves the election vacant for a while.
  *
  * The lead _comes back_ when this member wins although it yields, or has handed over to a peer that has yet to prove
- * itself. Each comeback quadruples the wait before the next hand-over. It is no comeback if a peer with the work names
- * this member as its successor. That peer has a backoff of its own if its work has failed.
+ * itself. Each comeback quadruples the wait before the next hand-over, and a lead in which the peer's work has run
+ * starts the count again. It is no comeback if a peer with the work names this member as its successor. That peer has a
+ * backoff of its own if its work has failed.
  *
  * @module
  */
@@ -66,11 +67,11 @@ export function noteWin(self: ElectionState, participation: Participation, { suc
 }
 
 /**
- * Starts the count again once a peer has proved itself, or another process has replaced the one that could not lead.
+ * Starts the count again once a peer has led, or another process has replaced the one that could not lead.
  * `peer` goes before this member, and is the leader if the leader does.
  */
 export function reviewComebacks(self: ElectionState, participation: Participation, peer: Peer | undefined): void {
-  const { membership: { byBoot }, context: { now, config } } = self;
+  const { membership: { byBoot, listing }, context: { now, config } } = self;
   if (peer !== undefined && (participation.comebacks === undefined || !byBoot.has(participation.comebacks.peer))) {
     participation.comebacks = newComebacks(peer.boot);
   }
@@ -80,9 +81,10 @@ export function reviewComebacks(self: ElectionState, participation: Participatio
   comebacks.ledSince = leads ? comebacks.ledSince ?? now : undefined;
   if (!leads) return;
   comebacks.peer = peer.boot;
-  if (now - comebacks.ledSince! < PROVING_TIMEOUTS * config.timeout) return;
-  comebacks.count = 0;
-  comebacks.isOnTrial = false;
+  const isProved = now - comebacks.ledSince! >= PROVING_TIMEOUTS * config.timeout;
+  if (isProved) comebacks.isOnTrial = false;
+  // An unlisted member has the work itself, so a short lead of the peer has only interrupted it.
+  if (isProved || !listing.isUnlisted) comebacks.count = 0;
 }
 
 /** Returns the process that is known to lead the election. */

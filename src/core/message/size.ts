@@ -62,7 +62,7 @@ export const RELEASE_BYTES: number = total(
   { election: 1, term: INTEGER_BYTES, successor: BOOT_BYTES, unanswered: 1 } satisfies Sizes<ReleasedTerm>,
 );
 
-/** Bytes of an election list entry, without the name of its election. */
+/** Bytes of an election list entry, without the name of its election. An entry that shows a loop has one more. */
 export const ENTRY_BYTES: number = total({ election: 1, stands: 1, term: INTEGER_BYTES } satisfies Sizes<ListEntry>);
 
 /** Bytes of the longest voter list. */

@@ -7,11 +7,17 @@
 
 /**
  * The stakes, in rising order. A member with `nothing` may still work in its handlers of events. One with `otherWork`
- * is known to have no use for this lead.
+ * is known to have no use for this lead. A `task` needs one lead, and a `loop` runs under every lead. All stakes from
+ * `task` up are _work_.
  */
-export const STAKE = { otherWork: -1, nothing: 0, routes: 1, work: 2 } as const;
+export const STAKE = { otherWork: -1, nothing: 0, routes: 1, task: 2, loop: 3, loopAndRoutes: 4 } as const;
 /** A value of {@linkcode STAKE}. */
 export type Stake = typeof STAKE[keyof typeof STAKE];
+
+/** Whether the stake includes a loop. */
+export function isLoop(stake: Stake | undefined): boolean {
+  return stake === STAKE.loop || stake === STAKE.loopAndRoutes;
+}
 
 /** This member's stake in one election. */
 export interface Stakes {
@@ -23,5 +29,8 @@ export interface Stakes {
 
 /** The stakes with which a member enters an election before it has declared work there. */
 export const NO_STAKES: Stakes = { own: STAKE.nothing, shown: STAKE.nothing };
-/** The stakes of a member that enters an election for a shard or a job. */
-export const WORK_STAKES: Stakes = { own: STAKE.work, shown: STAKE.work };
+/**
+ * The stakes of a member that enters an election for a shard or a job. It yields to nobody. It does not show a `loop`,
+ * which would say that it has no routes.
+ */
+export const WORK_STAKES: Stakes = { own: STAKE.loopAndRoutes, shown: STAKE.task };

@@ -49,6 +49,8 @@ export interface GatedElection extends RoutingScope, Pick<Office, "token" | "rem
   isHandingOver(): boolean;
   /** Returns the known leader, unless that is this member. */
   leadingPeer(): LeaderInfo | null;
+  /** Returns the token of the latest peer that has led with a loop and no routes, unless it has shown routes since. */
+  routelessToken(): number | undefined;
 }
 
 /** A shard whose `start` has returned. */

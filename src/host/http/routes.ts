@@ -54,6 +54,7 @@ export class Routes {
   readonly #handle: RoutedHandle;
   readonly #member: RoutedMember;
   #gate: RequestGate | undefined;
+  #routeless: number | undefined;
 
   constructor(handle: RoutedHandle, member: RoutedMember, hasService: boolean) {
     this.#hasService = hasService;
@@ -92,8 +93,14 @@ export class Routes {
       isHandingOver: () => handle.isHandingOver,
       isOver: () => over.aborted || handle.hasWithdrawn,
       leadingPeer: () => handle.hasWithdrawn ? null : roster.leadingPeer(handle.election),
+      routelessToken: () => this.#routeless,
       isEligible: (id) => roster.isEligible(id),
     }, this.#member);
+  }
+
+  /** Takes the loop's report of a leader without routes. See `src/core/election/routeless.ts`. */
+  noteRouteless(token: number | undefined): void {
+    this.#routeless = token;
   }
 
   /** The gate, if this election has routes. */

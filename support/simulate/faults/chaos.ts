@@ -88,7 +88,7 @@ function declareStake<MemberState>({ world, random }: Scene<MemberState>): void 
   const [election, { isShard }] = random.pick([...machine.intent.stances]);
   if (isShard) return;
   const shown = random.pick(Object.values(STAKE));
-  world.command(machine, { kind: "stake", election, shown, own: random.chance(0.1) ? STAKE.work : shown });
+  world.command(machine, { kind: "stake", election, shown, own: random.chance(0.1) ? STAKE.loopAndRoutes : shown });
 }
 
 function troubleElection<MemberState>({ world, plan, random }: Scene<MemberState>): void {

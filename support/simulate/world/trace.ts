@@ -112,6 +112,8 @@ export function describeEffect<MemberState>(
       return `${effect.election ?? "the lead"} should move to ${effect.to ?? "another member"}`;
     case "finishing":
       return `is finishing ${effect.election ?? "the default election"}`;
+    case "routeless":
+      return effect.token === undefined ? "sees a leader's routes" : `sees no routes in term ${effect.token}`;
     case "pardon":
       return `is pardoned in ${effect.election ?? "the default election"}`;
     case "listing":

@@ -16,6 +16,7 @@ import type { Lead } from "../../message/blank.ts";
 import type { Boot, LeaderHint, Status } from "../../message/message.ts";
 import { metadataField } from "../../message/metadata.ts";
 import { outranks } from "../rank.ts";
+import { reviewRouteless } from "../routeless.ts";
 import { type ElectionState, type KnownLeader, leadIn, recordOf } from "../state.ts";
 
 /**
@@ -44,6 +45,7 @@ export function setLeader(self: ElectionState, leader: KnownLeader | undefined):
   const last = self.announced;
   if (leader?.id === last?.id && leader?.address === last?.source && leader?.term === last?.token) return;
   self.announced = leaderOf(self);
+  reviewRouteless(self, self.default, leader);
   self.context.effects.push({ kind: "leader", leader: self.announced });
 }
 

@@ -1,0 +1,52 @@
+/**
+ * Ranks what a member has declared in an election. See `src/core/election/yielding.ts` for what the ranks decide.
+ *
+ * @module
+ */
+
+import { STAKE, type Stake, type Stakes } from "../../core/message/stake.ts";
+import type { Calls } from "./calls.ts";
+
+/** What a member has in one election. */
+export interface Declared {
+  readonly calls: Pick<Calls, "has" | "hasOpenLead">;
+  /** Set if the stake does not follow from the calls, as for a command. */
+  readonly fixed: Stake | undefined;
+  readonly hasRoutes: boolean;
+  /** Whether the program behind a command has a `url`. It cannot have a wrapper, so its loop counts as having routes. */
+  readonly servesAtUrl: boolean;
+  /** Whether the member's last request for a token has failed. */
+  readonly cannotMint: boolean;
+}
+
+/** Whether the member has work, as opposed to only routes or nothing. */
+export function hasWork(declared: Declared): boolean {
+  return workOf(declared) >= STAKE.task;
+}
+
+/** Returns the stakes that follow from what the member has. */
+export function stakesOf(declared: Declared): Stakes {
+  const { calls, hasRoutes, servesAtUrl, cannotMint } = declared;
+  const work = workOf(declared);
+  // The member then yields to a peer with the same work. It stays above members without work, or the work would run
+  // nowhere for as long as the failure counts.
+  if (cannotMint && hasWork(declared)) return both(work === STAKE.loop ? STAKE.task : STAKE.routes);
+  const shown = work === STAKE.loop && (hasRoutes || servesAtUrl)
+    ? STAKE.loopAndRoutes
+    : higher(work, hasRoutes ? STAKE.routes : work);
+  // No peer takes the lead from a task that waits or runs. Once the task has returned, a peer with a loop does.
+  if (calls.hasOpenLead) return { own: STAKE.loopAndRoutes, shown };
+  return { own: higher(shown, calls.has("uses") ? STAKE.task : shown), shown };
+}
+
+function workOf({ calls, fixed }: Declared): Stake {
+  return fixed ?? (calls.has("loops") ? STAKE.loop : calls.has("wants") ? STAKE.task : STAKE.nothing);
+}
+
+function both(stake: Stake): Stakes {
+  return { own: stake, shown: stake };
+}
+
+function higher(one: Stake, other: Stake): Stake {
+  return one > other ? one : other;
+}
