@@ -7,7 +7,7 @@
  */
 
 import { PermissionError, WitnessError } from "../base/errors.ts";
-import { JOB_PREFIX } from "../contracts/job_prefix.ts";
+import { JOB_PREFIX } from "../core/message/job_prefix.ts";
 import type { ApiClient } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { formatJobToken, type JobToken, parseJobToken } from "./job_token_text.ts";

@@ -11,7 +11,7 @@ import { WitnessError } from "../base/errors.ts";
 import { objectIn } from "../base/json_text.ts";
 import { LIMITS } from "../base/limits.ts";
 import { WITNESS_FIELD } from "../contracts/store_calls.ts";
-import type { RecordedSet, RecordedVoter, WitnessRecord } from "../core/message/record.ts";
+import type { RecordedSet, RecordedVoter, Waiter, WitnessRecord } from "../core/message/record.ts";
 import { textBytes } from "../core/message/size.ts";
 import { flawIn } from "./record.ts";
 
@@ -29,13 +29,13 @@ export interface Stored {
 
 /** Returns the text to store. The fields are written in a fixed order, so equal records always give equal texts. */
 export function formatRecord(
-  { record: { lineage, version, notice, stood, floor, outage, sets, ended }, key }: Stored,
+  { record: { lineage, version, notice, stood, waiter, floor, outage, sets, ended }, key }: Stored,
 ): string {
   const texts = sets.map(({ number, timeout, outage, voters }) => ({
     number,
     timeout,
     outage,
-    voters: voters.map(({ address, boot, place }) => ({ address, boot, place: place || undefined })),
+    voters: voters.map(voterJson),
   }));
   return JSON.stringify({
     [WITNESS_FIELD]: RECORD_FORMAT,
@@ -43,12 +43,17 @@ export function formatRecord(
     version,
     notice,
     stood,
+    waiter: waiter && { ...voterJson(waiter), hasWork: waiter.hasWork, isRefused: waiter.isRefused },
     floor,
     outage,
     sets: texts,
     ended,
     key,
   });
+}
+
+function voterJson({ address, boot, place }: RecordedVoter): object {
+  return { address, boot, place: place || undefined };
 }
 
 /**
@@ -84,11 +89,13 @@ export function parseRecord(text: string, cluster: string): Stored {
 
 function recordIn(json: unknown): WitnessRecord {
   const stood = field<number | undefined>(json, "stood", (value) => value === undefined || isCount(value));
+  const { waiter } = Object(json);
   return {
     lineage: field(json, "lineage", isBoot),
     version: field(json, "version", isCount),
-    notice: field(json, "notice", (value) => typeof value === "boolean"),
+    notice: field(json, "notice", isBoolean),
     ...stood !== undefined && { stood },
+    ...waiter !== undefined && { waiter: waiterIn(waiter) },
     floor: field(json, "floor", isCount),
     outage: field(json, "outage", Number.isFinite),
     sets: field<unknown[]>(json, "sets", Array.isArray).map(setIn),
@@ -113,6 +120,14 @@ function voterIn(json: unknown): RecordedVoter {
   };
 }
 
+function waiterIn(json: unknown): Waiter {
+  return {
+    ...voterIn(json),
+    hasWork: field(json, "hasWork", isBoolean),
+    isRefused: field(json, "isRefused", isBoolean),
+  };
+}
+
 function field<Value>(json: unknown, name: string, isValid: (value: unknown) => boolean): Value {
   const value = Object(json)[name];
   if (isValid(value)) return value;
@@ -125,6 +140,10 @@ function matches(pattern: RegExp, value: unknown): boolean {
 
 function isBoot(value: unknown): boolean {
   return matches(BOOT, value);
+}
+
+function isBoolean(value: unknown): boolean {
+  return typeof value === "boolean";
 }
 
 function isCount(value: unknown): boolean {

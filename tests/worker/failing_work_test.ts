@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { DEFAULTS } from "../../src/base/limits.ts";
-import { JOB_PREFIX } from "../../src/contracts/job_prefix.ts";
+import { JOB_PREFIX } from "../../src/core/message/job_prefix.ts";
 import { FailingWork } from "../../src/worker/failing_work.ts";
 
 const HEALTHY = DEFAULTS.longestBackoff;

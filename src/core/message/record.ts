@@ -27,6 +27,14 @@ export interface RecordedSet {
   readonly voters: readonly RecordedVoter[];
 }
 
+/** The writer of a notice, if it asks to become the only voter. See `../witness/waiter.ts`. */
+export interface Waiter extends RecordedVoter {
+  /** Whether it has work, and not only routes. */
+  readonly hasWork: boolean;
+  /** Whether a voter has answered that the voters stay for the sake of routes alone. */
+  readonly isRefused: boolean;
+}
+
 /** A version of the record. */
 export interface WitnessRecord {
   /** 16 random hex digits, drawn when the record is created. Versions are comparable only within a lineage. */
@@ -44,6 +52,11 @@ export interface WitnessRecord {
    * the wait again. It may grow within a version, unlike the other fields here. Peers do not pass it on.
    */
   readonly stood?: number;
+  /**
+   * Only on a notice. Peers do not pass it on, and a swap needs the exact text, so on any other version it would make
+   * a write fail that a lease may be waiting for.
+   */
+  readonly waiter?: Waiter;
   /** The boots of listed voters that will never vote again. */
   readonly ended: readonly string[];
   /** The highest term that the writer knew of. New terms must be higher. */
@@ -103,7 +116,7 @@ export function keyOf({ number, timeout, outage, voters }: RecordedSet): string 
 }
 
 /**
- * Whether two records are equal apart from `stood`. A store that has gone back can hold another record under the same
+ * Whether two records are equal apart from `stood` and `waiter`. A store that has gone back can hold another record under the same
  * version.
  */
 export function isSameRecord(a: WitnessRecord | null | undefined, b: WitnessRecord | null | undefined): boolean {
@@ -112,9 +125,9 @@ export function isSameRecord(a: WitnessRecord | null | undefined, b: WitnessReco
     String(a.ended) === String(b.ended) && a.sets.map(keyOf).join(";") === b.sets.map(keyOf).join(";");
 }
 
-/** Whether two records are equal in `stood` too, as a compare-and-swap requires. */
+/** Whether two records are equal in `stood` and `waiter` too, as a compare-and-swap requires. */
 export function isSameStored(a: WitnessRecord | null | undefined, b: WitnessRecord | null | undefined): boolean {
-  return isSameRecord(a, b) && a?.stood === b?.stood;
+  return isSameRecord(a, b) && a?.stood === b?.stood && a?.waiter?.boot === b?.waiter?.boot;
 }
 
 /**

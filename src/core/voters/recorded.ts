@@ -69,7 +69,7 @@ function adopt(self: Recorded, record: WitnessRecord): void {
   const keys = record.sets.map(keyOf);
   for (const boot of shown.keys()) if (!isKin || !lists(record.sets, boot)) shown.delete(boot);
   for (const key of movedAt.keys()) if (!isKin || !keys.includes(key)) movedAt.delete(key);
-  self.record = withoutStood(record);
+  self.record = asPassedOn(record);
   self.adoptions += 1;
   examine(self, record);
   followRecord(self);
@@ -79,13 +79,16 @@ function examine(self: Recorded, stored: WitnessRecord | null): void {
   const { now } = self.owner;
   raiseFloor(self, stored?.floor ?? 0);
   if (!isSameRecord(self.base, stored)) self.baseAt = self.noticeSince = now;
-  self.base = isSameRecord(stored, self.record) ? self.record : stored && withoutStood(stored);
+  self.base = isSameRecord(stored, self.record) ? self.record : stored && asPassedOn(stored);
   self.stood = stored?.stood;
+  self.waiter = stored?.waiter;
+  if (self.waiter !== undefined) notePlace(self, self.waiter.boot, self.waiter.place);
   // The text may have been stored after the request was sent, so its `stood` counts back from the answer's arrival.
   self.noticeSince = Math.min(self.noticeSince, now - (self.stood ?? 0));
 }
 
-function withoutStood({ stood: _, ...record }: WitnessRecord): WitnessRecord {
+/** Returns the record without the fields that only the witness holds. */
+function asPassedOn({ stood: _stood, waiter: _waiter, ...record }: WitnessRecord): WitnessRecord {
   return record;
 }
 

@@ -18,7 +18,7 @@ import { LIMITS } from "../../base/limits.ts";
 import type { Ticket } from "../input.ts";
 import { cookieOf } from "../message/cookie.ts";
 import type { Boot } from "../message/message.ts";
-import { keyOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
+import { keyOf, lists, type RecordedSet, type Waiter, type WitnessRecord } from "../message/record.ts";
 import { expect } from "../util/invariant.ts";
 import { createNonces } from "../util/nonce.ts";
 import { knownPlace } from "./ends.ts";
@@ -37,6 +37,8 @@ export interface Change {
   /** The new current set, if any. */
   readonly append?: NewSet;
   readonly notice: boolean;
+  /** Whom a notice names as its waiter: this member, or the base's waiter, which is then refused. */
+  readonly waiter?: { readonly hasWork: boolean } | "refused";
   /** Whether it begins a new lineage. See {@linkcode mayRenew}. */
   readonly renews?: boolean;
 }
@@ -102,9 +104,10 @@ export function stoodFor({ noticeSince, owner: { now } }: Recorded): number {
   return Math.floor(now - noticeSince);
 }
 
-/** Returns the base as the witness was last seen to hold it, with its `stood`. */
-export function storedBase({ base, stood }: Recorded): WitnessRecord | null | undefined {
-  return base && stood !== undefined ? { ...base, stood } : base;
+/** Returns the base as the witness was last seen to hold it, with its `stood` and `waiter`. */
+export function storedBase({ base, stood, waiter }: Recorded): WitnessRecord | null | undefined {
+  if (!base || (stood === undefined && waiter === undefined)) return base;
+  return { ...base, ...stood !== undefined && { stood }, ...waiter && { waiter } };
 }
 
 /**
@@ -163,11 +166,11 @@ function recordFor(self: Recorded, draft: Draft, floor: number): WitnessRecord {
 function withStood(self: Recorded): WitnessRecord {
   const stood = stoodFor(self);
   expect(self.base?.notice === true && stood > (self.stood ?? 0), "within a version, only a notice's age grows");
-  return { ...self.base!, stood };
+  return { ...storedBase(self)!, stood };
 }
 
 /** Returns the version that follows this member's record, or follows a blank. */
-function rewrite(self: Recorded, { keep, append, notice, renews }: Change, floor: number): WitnessRecord {
+function rewrite(self: Recorded, { keep, append, notice, renews, ...change }: Change, floor: number): WitnessRecord {
   const { base, record, ended, owner: { now } } = self;
   const old = base?.sets ?? [];
   expect(
@@ -180,16 +183,24 @@ function rewrite(self: Recorded, { keep, append, notice, renews }: Change, floor
   const version = base!.version + 1;
   const sets = [...old.filter((set) => keep.includes(set)), ...append ? [setOf(self, append, version)] : []];
   expect(sets.length <= LIMITS.recordedSets, "a record has room for its sets");
+  const waiter = notice ? waiterFor(self, change.waiter) : undefined;
   return {
     lineage: renews ? drawLineage(self) : base!.lineage,
     version,
     sets,
     notice,
     ...notice && base!.notice && append === undefined && { stood: stoodFor(self) },
+    ...waiter && { waiter },
     ended: [...ended].filter((boot) => lists(sets, boot)),
     floor,
     outage: Math.max(self.config.outage, ...sets.map(({ outage }) => outage)),
   };
+}
+
+/** Policy does not name the process, because a false place could end a voter that runs. */
+function waiterFor({ waiter, place, owner: { config } }: Recorded, named: Change["waiter"]): Waiter | undefined {
+  if (named === "refused") return waiter && { ...waiter, isRefused: true };
+  return named && { address: config.address, boot: config.boot, place, hasWork: named.hasWork, isRefused: false };
 }
 
 /** Returns the first record of a new cluster. It is safe only if no member of an earlier one runs. */

@@ -12,7 +12,7 @@ import type { Effect } from "../effect.ts";
 import type { Instant, MemberConfig, WitnessConfig } from "../input.ts";
 import { cookieOf } from "../message/cookie.ts";
 import type { Boot } from "../message/message.ts";
-import type { WitnessRecord } from "../message/record.ts";
+import type { Waiter, WitnessRecord } from "../message/record.ts";
 import type { Fact, Fields, Genuine } from "../util/access.ts";
 import { type ClusterKind, kindOf } from "./kind.ts";
 import { configurationOf, VoterSet } from "./voter_set.ts";
@@ -83,6 +83,8 @@ export interface Recorded extends Genuine {
   base: WitnessRecord | null | undefined;
   /** The `stood` that the witness was last seen to hold with `base`. Neither `base` nor `record` has that field. */
   stood: number | undefined;
+  /** The same for the field `waiter`. */
+  waiter: Waiter | undefined;
   /** When this member first saw `base`. The witness stored it no later than that. */
   baseAt: number;
   /**
@@ -166,6 +168,7 @@ function createRecorded(owner: Owner, config: WitnessConfig): Fields<Recorded> {
     writes: 0,
     base: undefined,
     stood: undefined,
+    waiter: undefined,
     baseAt: -Infinity,
     noticeSince: -Infinity,
     confirmedAt: undefined,

@@ -114,6 +114,8 @@ export function describeEffect<MemberState>(
       return `is finishing ${effect.election ?? "the default election"}`;
     case "routeless":
       return effect.token === undefined ? "sees a leader's routes" : `sees no routes in term ${effect.token}`;
+    case "seats":
+      return `the seats that ${effect.waiter} asks for are ${effect.outcome}`;
     case "pardon":
       return `is pardoned in ${effect.election ?? "the default election"}`;
     case "listing":
