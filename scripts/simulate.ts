@@ -26,8 +26,8 @@ Simulates clusters with random faults in virtual time. Exits with 1 if a promise
 
   --seeds N     number of seeds to run (500)
   --from S      first seed (0); from 1000000 on, members keep their votes on disk, and from 2000000 on they
-                have a witness instead; from 3000000 on, the host also proves their ends; from 5000000 on, whole
-                members run jobs
+                have a witness instead; from 3000000 on, the host also proves their ends; from 4500000 on, UDP
+                does not pass between all members; from 5000000 on, whole members run jobs
   --workers W   number of threads (1)
   --explore     runs short walks that target rare cases
   --seed S      replays one seed and prints its trace

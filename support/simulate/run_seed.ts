@@ -11,10 +11,12 @@ import { calmsDown } from "./checkers/congestion.ts";
 import { recovers } from "./checkers/recovery.ts";
 import { imbalanceOf, ranksAbove } from "./checkers/balance.ts";
 import { hasQuorum, makePeace, unleash } from "./faults/chaos.ts";
+import { moveWork } from "./faults/islands.ts";
 import type { Core } from "./world/core.ts";
 import { type Check, Failure } from "./checkers/failure.ts";
 import type { Agreement } from "./checkers/judge.ts";
 import { Liveness } from "./checkers/liveness.ts";
+import { seatsFollowWork } from "./checkers/seats.ts";
 import { followsWork } from "./checkers/stakes.ts";
 import type { Machine } from "./world/machine.ts";
 import { Random } from "./world/random.ts";
@@ -93,6 +95,11 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
   world.timeline.runUntil(plan.faultsEnd);
   world.disks?.setFaulty(false);
   makePeace(world, plan, random);
+  if (plan.hasIslands) {
+    moveWork({ world, plan, random });
+    seatsFollowWork(world);
+    world.network.islands = undefined;
+  }
   const staysAtRest = plan.witness && recovers(world);
   const healedAt = world.now;
   world.timeline.runUntil(healedAt + REUNION * plan.timeout);

@@ -41,7 +41,7 @@ function shopOf(election, webs = 1) {
     return { handOvers, longestVacancy: Math.max(...lengths) };
   };
   cluster.start(...VOTERS);
-  join(WORKER, STAKE.work);
+  join(WORKER, STAKE.loop);
   for (let n = 1; n <= webs; n++) join(WORKER + n, STAKE.nothing);
   cluster.run(20 * TIMEOUT);
   assertEquals(leader(), WORKER);
@@ -78,19 +78,30 @@ for (const election of [DEFAULT_ELECTION, ...inFullRun("outbox")]) {
     });
   }
 
-  Deno.test(`${kind}: each hand-over that comes back quadruples the wait, up to 64 timeouts`, () => {
+  Deno.test(`${kind}: after each short lead of the worker, the next hand-over waits four timeouts`, () => {
     const { cluster, leader } = shopOf(election);
-    const waits = [];
-    for (let round = 0; round < 6; round++) {
+    for (let round = 0; round < 5; round++) {
       for (const voter of VOTERS) cluster.cut(voter, WORKER);
       cluster.runUntil(() => leader() > WORKER, 5 * TIMEOUT);
       cluster.heal();
-      waits.push(cluster.runUntil(() => leader() === WORKER, 70 * TIMEOUT) / TIMEOUT);
-      // A lead that lasts wipes the count.
-      if (round === 4) cluster.run(4 * TIMEOUT);
+      const wait = cluster.runUntil(() => leader() === WORKER, 70 * TIMEOUT) / TIMEOUT;
+      assert(wait >= 4 && wait < 5.5, `${wait} timeouts in round ${round}`);
+      cluster.run(INTERVAL);
     }
-    const expected = [4, 16, 64, 64, 64, 4];
-    assert(waits.every((wait, n) => wait >= expected[n] && wait < expected[n] + 1.5), `${waits}`);
+  });
+
+  Deno.test(`${kind}: while the worker never gets to lead, the wait quadruples, up to 64 timeouts`, () => {
+    const { cluster, join, leader, watch } = shopOf(election);
+    let hasVotes = false;
+    cluster.onSend = (_from, _to, message) => hasVotes = message.answer?.votes.length > 0;
+    cluster.passes = (from, to) => !(hasVotes && isToVoter(from, to));
+    cluster.crash(WORKER);
+    cluster.runUntil(() => leader() > WORKER, 2 * TIMEOUT);
+    join(WORKER, STAKE.loop);
+    const times = watch(240).handOvers.map(({ at }) => at / TIMEOUT);
+    const waits = times.slice(1).map((at, n) => at - times[n]);
+    const expected = [4, 16, 64, 64, 64];
+    assert(expected.every((least, n) => waits[n] >= least && waits[n] < least + 5), `${waits}`);
   });
 
   for (
@@ -99,7 +110,7 @@ for (const election of [DEFAULT_ELECTION, ...inFullRun("outbox")]) {
       "crashes and restarts": ({ cluster, join, leader }) => {
         cluster.crash(WORKER);
         cluster.runUntil(() => leader() > WORKER, 2 * TIMEOUT);
-        join(WORKER, STAKE.work);
+        join(WORKER, STAKE.loop);
       },
     })
   ) {
@@ -133,7 +144,7 @@ function crowd(options = {}) {
   cluster.start();
   return cluster;
 }
-const WORK = { kind: "stake", own: STAKE.work, shown: STAKE.work };
+const WORK = { kind: "stake", own: STAKE.loop, shown: STAKE.loop };
 const winners = (cluster, what, from) =>
   cluster.happenings.filter((each) => each.at >= from && each.what === what).map(({ member }) => member);
 

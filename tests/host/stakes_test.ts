@@ -9,10 +9,13 @@ import { PrometheusText } from "../../src/metrics/prometheus.ts";
 import { Sidecar } from "../../src/sidecar/sidecar.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { withHidden } from "../../src/options/hidden_options.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 const nothing = () => {};
 const aborted = ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve));
 const loop = (election) => void election.whileLeading(aborted);
+const both = (election) => (loop(election), leaderMiddleware(election));
+const task = (election) => void election.lead(aborted).catch(nothing);
 
 /** Three members, of which the first is the heaviest and leads. `name` is the election, which ranks by weight. */
 async function trio(name?, options?, terms?) {
@@ -48,7 +51,18 @@ const PAIRS = {
     true,
   ],
   "a loop leaves the lead to an empty loop": [(election) => void election.whileLeading(nothing), loop, false],
-  "a loop leaves the lead to a lead() that has returned": [(election) => election.lead(nothing), loop, false],
+  "a loop takes the lead from a lead() that has returned": [(election) => election.lead(nothing), loop, true],
+  "routes leave the lead to a lead() that has returned": [
+    (election) => election.lead(nothing),
+    leaderMiddleware,
+    false,
+  ],
+  "a task leaves the lead to a lead() that has returned": [(election) => election.lead(nothing), task, false],
+  "a loop with routes leaves the lead to a lead() that runs": [task, both, false],
+  "a loop with routes takes the lead from a loop": [loop, both, true],
+  "a loop with routes leaves the lead to another": [both, both, false],
+  "a task takes the lead from routes": [leaderMiddleware, task, true],
+  "a task leaves the lead to a loop": [loop, task, false],
   "routes leave the lead to routes": [leaderMiddleware, leaderMiddleware, false],
   "routes leave the lead to a loop": [loop, leaderMiddleware, false],
   "a listener leaves the lead to nothing": [nothing, (election) => election.once("elected", nothing), false],
@@ -88,12 +102,59 @@ for (const name of [undefined, "outbox"]) {
     await using scene = await trio(name, {}, { rebalance: false });
     void scene.elections[2].lead(nothing);
     assertEquals(await scene.leaderAfter(3000), 2);
-    loop(scene.elections[1]);
+    leaderMiddleware(scene.elections[1]);
     assertEquals(await scene.leaderAfter(5000), 2);
     await scene.elections[2].resign();
     await scene.network.advance(3000);
-    await assertRejects(() => scene.elections[1].resign({ to: "member-2" }), HandOverError, "has no work");
+    await assertRejects(() => scene.elections[1].resign({ to: "member-2" }), HandOverError, "more work or routes");
   });
+
+  Deno.test(`${kind}: a loop keeps the lead beside a heavier member that waits in lead()`, async () => {
+    await using scene = await trio(name);
+    loop(scene.elections[2]);
+    assertEquals(await scene.leaderAfter(3000), 2);
+    task(scene.elections[0]);
+    assertEquals(await scene.leaderAfter(20_000), 2);
+  });
+
+  Deno.test(`${kind}: a waiting lead() can be handed the lead, and a loop gets it back after the task`, async () => {
+    await using scene = await trio(name, {}, { rebalance: false });
+    const done = Promise.withResolvers();
+    loop(scene.elections[0]);
+    void scene.elections[2].lead(() => done.promise);
+    await scene.network.advance(1000);
+    await scene.elections[0].resign({ to: "member-2" });
+    assertEquals(await scene.leaderAfter(20_000), 2);
+    done.resolve();
+    assertEquals(await scene.leaderAfter(3000), 0);
+  });
+
+  for (const [what, program] of Object.entries({ "a loop": loop, "a loop with routes": both, "a task": task })) {
+    Deno.test(`${kind}: after failed mints, ${what} yields to its like, and not to less`, async () => {
+      let isAway = false;
+      const mint = ({ id, term }) => isAway && id === "member-0" ? Promise.reject(new Error("away")) : term;
+      await using scene = await trio(name, { fencing: { mint }, preempt: true, logger: quiet });
+      const [worker, web, peer] = scene.elections;
+      if (program !== task) leaderMiddleware(web);
+      await worker.resign();
+      isAway = true;
+      program(worker);
+      await scene.network.advance(100_000);
+      isAway = false;
+      await scene.network.until(() => worker.isLeader(), { within: 35_000 });
+
+      isAway = true;
+      await worker.resign();
+      program(worker);
+      await scene.network.advance(60_000);
+      program(peer);
+      await scene.network.until(() => peer.isLeader(), { within: 5000 });
+      isAway = false;
+      const { token } = peer;
+      await scene.network.advance(40_000);
+      assertEquals(peer.token, token, "neither its weight nor its rank may take the lead back yet");
+    });
+  }
 
   Deno.test(`${kind}: a lead() that is called while leading makes nobody yield`, async () => {
     await using scene = await trio(name);
@@ -178,7 +239,14 @@ const STARTS = {
   "leaderService takes the lead from nothing": [{}, service, nothing, true],
   "a loop takes the lead from leaderService": [service, {}, loop, true],
   "nothing takes the lead from exec --election": [withHidden({}, { stake: STAKE.otherWork }), {}, nothing, true],
-  "a loop leaves the lead to exec": [withHidden({}, { stake: STAKE.work }), {}, loop, false],
+  "a loop leaves the lead to exec": [withHidden({}, { stake: STAKE.loop }), {}, loop, false],
+  "a loop with routes takes the lead from exec": [withHidden({}, { stake: STAKE.loop }), {}, both, true],
+  "a loop with routes leaves the lead to a sidecar with a url": [
+    withHidden({ metadata: { url: "http://127.0.0.1:1" } }, { stake: STAKE.loop }),
+    {},
+    both,
+    false,
+  ],
   "the loop by which join serves HTTP takes no lead": [{}, withHidden({}, { stake: STAKE.nothing }), loop, false],
 };
 for (const [what, [leaders, lightest, program, moves]] of Object.entries(STARTS)) {

@@ -35,6 +35,32 @@ Deno.test("readSlices joins slices and families, and takes each pod once", () =>
   assertEquals(found.names.get("10.0.0.1:7"), "app-0");
 });
 
+Deno.test("a pod that is stuck in Terminating lends nothing to the pod that has got its address", () => {
+  const at = (targetRef, conditions, zone) => ({ addresses: ["10.0.0.1"], targetRef, conditions, zone });
+  const slices = (endpoints) =>
+    endpoints.map((each) => ({ endpoints: [each], ports: each.conditions.terminating ? [{ port: 7 }] : [] }));
+  for (const name of ["app-4", "app-1"]) {
+    for (const serving of [true, false]) {
+      const ghost = at({ name, uid: "old" }, { serving: !serving, terminating: true }, "a");
+      const heir = at({ name: "app-1", uid: "new" }, { serving });
+      for (const rules of [RULES, { ...RULES, including: "serving" }]) {
+        for (const order of [[ghost, heir], [heir, ghost], [ghost, heir, ghost]]) {
+          assertEquals(readSlices(slices(order), rules), readSlices(slices([heir]), rules));
+        }
+      }
+    }
+  }
+});
+
+Deno.test("a pod that two slices list is terminating if either says so", () => {
+  const listed = (terminating) => ({
+    endpoints: [{ addresses: ["10.0.0.1"], targetRef: { name: "app-0", uid: "u" }, conditions: { terminating } }],
+  });
+  for (const order of [[true, false], [false, true]]) {
+    assertEquals([...readSlices(order.map(listed), RULES).terminating], ["10.0.0.1:7"]);
+  }
+});
+
 Deno.test("readSlices and readEndpoints skip malformed entries", () => {
   const nonsense = [
     ...[null, 7, "text", [], {}, { endpoints: {} }, { endpoints: [null, {}, { addresses: "10.0.0.1" }] }],

@@ -68,6 +68,16 @@ Deno.test("a wait's progress is an optional field of format 1", () => {
   assertEquals(parseRecord(text, CLUSTER), { record, key: KEY });
 });
 
+Deno.test("a notice's waiter is one more field of format 1", () => {
+  const named = { address: bob.address, boot: BOB, hasWork: true, isRefused: false };
+  for (const place of ["", "9d1c00aa42f07e35"]) {
+    const record = { ...RECORD, waiter: { ...named, place } };
+    const text = formatRecord({ record, key: KEY });
+    assertEquals(JSON.parse(text), { ...JSON.parse(TEXT), waiter: { ...named, ...place && { place } } });
+    assertEquals(parseRecord(text, CLUSTER), { record, key: KEY });
+  }
+});
+
 Deno.test("every record round-trips as text", async () => {
   await fc.assert(fc.property(record, (record) => {
     assertEquals(parseRecord(formatRecord({ record, key: undefined }), CLUSTER), { record, key: undefined });
@@ -87,6 +97,8 @@ Deno.test("a text that is no record of this format is an error that says what to
     [edited((json) => ({ ...json, version: 5 })), damaged("its sets are out of order")],
     [edited((json) => ({ ...json, floor: 2 ** 52 })), damaged('"floor" is out of range')],
     ...[-1, "7", null].map((stood) => [edited((json) => ({ ...json, stood })), damaged('"stood" is invalid')]),
+    [edited((json) => ({ ...json, waiter: voters[0] })), damaged('"hasWork" is missing')],
+    [edited((json) => ({ ...json, waiter: null })), damaged('"address" is missing')],
     [edited((json) => ({ ...json, key: "short" })), damaged('"key" is invalid')],
     [edited((json) => ({ ...json, ended: ["00000000000000ff"] })), damaged('"ended" is not')],
     [edited((json) => ({ ...json, sets: [], ended: [], notice: false })), damaged("it has neither")],
@@ -133,7 +145,7 @@ Deno.test("versions 2.3 and 2.4 each add only a flag, which earlier versions ign
   const withFlags = (flags) => hexOf({}).replace(`02${STATUS.lineage}`, `${flags}${STATUS.lineage}`);
   assertEquals(hexOf({ acceptsFewer: true }), withFlags("0a"));
   assertEquals(hexOf({ followsPlatform: true }), withFlags("12"));
-  assertEquals(hexOf({}).slice(4, 8), "0206");
+  assertEquals(hexOf({}).slice(4, 8), "0207");
 });
 
 Deno.test("the longest metadata of a member with a witness fits the smallest datagram that the options allow", () => {

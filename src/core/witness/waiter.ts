@@ -37,7 +37,7 @@ import type { WitnessState } from "./state.ts";
  */
 const FIRST_WAIT_TIMEOUTS = 10;
 /** Timeouts within which each peer has had its turn to remove a notice, even one whose stake does not show just now. */
-const OBJECTION_TIMEOUTS = 4;
+export const OBJECTION_TIMEOUTS = 4;
 /** Outages for which a member with a stake lets others write the notices, without seeing one that speaks for it. */
 const SILENT_OUTAGES = 2;
 /** Timeouts between two refusals. The witness confirms no lease while one stands. */

@@ -28,6 +28,8 @@ export type Check =
   | "balance"
   /** A member leads although another has more work in that election. */
   | "stakes"
+  /** Voters without work or routes keep their seats from a member that has some, and that they cannot hear. */
+  | "seats"
   /** A member that was removed from the list leads. */
   | "delisted"
   /** The witness's record no longer lists the set that a lease was counted with. */

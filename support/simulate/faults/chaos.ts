@@ -8,6 +8,7 @@ import { STAKE } from "../../../src/core/message/stake.ts";
 import { Applications } from "../world/application.ts";
 import { Fleet } from "../world/fleet.ts";
 import { fleetFaultsOf, restoreFleet } from "./fleet_faults.ts";
+import { formIslands, moveWork } from "./islands.ts";
 import type { Machine } from "../world/machine.ts";
 import type { Delay, Weather } from "../world/network.ts";
 import { Random } from "../world/random.ts";
@@ -32,7 +33,10 @@ export function unleash<MemberState>(world: World<MemberState>, plan: SeedPlan, 
   if ((plan.elections ?? []).length > 0) repeat(named, plan.machinePace, () => troubleElection(named));
   if (plan.witness !== undefined) troubleFleet({ world, plan, random: new Random(plan.seed ^ 0xf1e) });
   const staked = { world, plan, random: new Random(plan.seed ^ 0x57a4e) };
-  if (staked.random.chance(0.4)) repeat(staked, plan.timeout / 2, () => declareStake(staked));
+  if (plan.hasIslands) {
+    formIslands(staked);
+    repeat(staked, 10 * plan.timeout, () => moveWork(staked));
+  } else if (staked.random.chance(0.4)) repeat(staked, plan.timeout / 2, () => declareStake(staked));
   if (plan.work === undefined) return;
   const own = { world, plan, random: new Random(plan.seed ^ 0xa991) };
   const applications = new Applications(world, own.random, plan.faultsEnd);
@@ -78,7 +82,11 @@ function repeat<MemberState>(scene: Scene<MemberState>, pace: number, act: () =>
 function troubleFleet<MemberState>(scene: Scene<MemberState>): void {
   const { world, plan, random } = scene;
   const [fleet, faults] = [new Fleet(world, random), fleetFaultsOf(plan, random)];
-  repeat(scene, random.pick([0.5, 2, 4]) * plan.timeout, () => random.pick(faults)({ world, fleet, random }));
+  repeat(
+    scene,
+    random.pick(plan.hasIslands ? [2, 8, 20] : [0.5, 2, 4]) * plan.timeout,
+    () => random.pick(faults)({ world, fleet, random }),
+  );
 }
 
 /** Gives a member work, routes or nothing in one of its elections. It keeps that stake until it restarts. */

@@ -11,7 +11,7 @@ import { Random } from "../world/random.ts";
 import type { WorldPlan } from "../world/world_plan.ts";
 import { FIRST_SEED_WITH_DISKS } from "../world/disks.ts";
 import { witnessOf } from "./witness_seed.ts";
-import { FIRST_SEED_WITH_WITNESS } from "../world/witness_plan.ts";
+import { FIRST_SEED_WITH_ISLANDS, FIRST_SEED_WITH_WITNESS } from "../world/witness_plan.ts";
 
 /** The fault profile: all faults, none, or only 20% loss. */
 export type Treatment = "chaos" | "calm" | "lossy";
@@ -32,6 +32,8 @@ export interface SeedPlan extends WorldPlan {
   readonly linkPace: number;
   /** Whether new configurations are rolled out. */
   readonly rollouts: boolean;
+  /** See `islands.ts`. */
+  readonly hasIslands?: boolean;
   /** How often the adversary strikes when it could: 0 to 1. */
   readonly spite: number;
   /** If the seed ends with a limited processor: how many times its calm traffic a member can then handle. */
@@ -73,9 +75,13 @@ function withWitness(plan: SeedPlan): SeedPlan {
   const timeout = Math.min(plan.timeout, 8 * interval);
   const random = new Random(seed ^ 0xf1ee7);
   const machines = machinesOf(random, isCrowd(seed) ? random.whole(11, 16) : random.pick([4, 5, 6, 9]), 0, true, slew);
-  const faultsEnd = 30 * timeout;
+  const hasIslands = seed >= FIRST_SEED_WITH_ISLANDS;
+  // A member waits for ten timeouts before it asks for the seats, and the voters for an outage before they give them.
+  const faultsEnd = (hasIslands ? 120 : 30) * timeout;
   return {
     ...plan,
+    // Shards would give every member work.
+    ...hasIslands && { hasIslands, shards: undefined },
     timeout,
     machines,
     faultsEnd,
@@ -89,7 +95,7 @@ function withWitness(plan: SeedPlan): SeedPlan {
     rollouts: false,
     disks: false,
     lists: lists && { namesSelf: true, namesVoters: false },
-    machinePace: timeout * random.pick([1, 2, 5, 10]),
+    machinePace: timeout * random.pick([1, 2, 5, 10]) * (hasIslands ? 3 : 1),
     linkPace: timeout * random.pick([1, 2, 5, 10]),
   };
 }

@@ -52,6 +52,8 @@ export class Network {
   onLink: (from: number, to: number, cut: boolean) => void = () => {};
   /** The delays, in ms, of the copies that {@linkcode Network.route} let through. */
   readonly delays = new Float64Array(2);
+  /** The island of each machine, if no datagram passes between islands. `heal` leaves them. */
+  islands: readonly number[] | undefined;
   /** Active cuts per directed link. Partitions can overlap. */
   readonly #cuts: Uint16Array;
   /** When each directed link last changed, and when the network-wide conditions did. */
@@ -84,7 +86,7 @@ export class Network {
     const { loss, duplication, delay, serviceTime } = this.#weatherOf(link);
     const random = this.#random;
     this.counts.sent++;
-    if (this.#cuts[link]! > 0) {
+    if (this.#cuts[link]! > 0 || this.islands?.[from] !== this.islands?.[to]) {
       this.counts.blocked++;
       return 0;
     }

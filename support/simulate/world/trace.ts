@@ -143,14 +143,15 @@ export function describeEffect<MemberState>(
 /** A record in one line. A voter is shown as the last part of its host, and the beginning of its boot. */
 export function describeRecord(record: WitnessRecord | null | undefined): string {
   if (!record) return record === null ? "no record" : "no answer";
-  const { lineage, version, sets, notice, ended } = record;
+  const { lineage, version, sets, notice, waiter, ended } = record;
   const texts = sets.map(({ number, voters }) => {
     const names = voters.map(({ address, boot }) =>
       `${/\d+(?=:)/u.exec(address)}/${boot.slice(0, 4)}${ended.includes(boot) ? " ended" : ""}`
     );
     return `set ${number} (${names.join(", ")})`;
   });
-  return `version ${version} of ${lineage.slice(0, 4)}: ${[...texts, ...notice ? ["notice"] : []].join(", ")}`;
+  if (notice) texts.push(waiter ? `notice of ${waiter.address}${waiter.isRefused ? ", refused" : ""}` : "notice");
+  return `version ${version} of ${lineage.slice(0, 4)}: ${texts.join(", ")}`;
 }
 
 /** Describes a command of the application. */

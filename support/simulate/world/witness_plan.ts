@@ -15,6 +15,9 @@ export const FIRST_SEED_WITH_PROOFS = 3_000_000;
 /** From this one on, members share hosts, choose between two outages, and get proofs only from their own host. */
 export const FIRST_SEED_WITH_HOSTS = 4_000_000;
 
+/** From this one on, no datagram passes between some groups of machines, and only some members have work. */
+export const FIRST_SEED_WITH_ISLANDS = 4_500_000;
+
 /** How requests and answers travel. */
 export interface Service {
   /** The share of requests that is lost, and the share of answers. */

@@ -349,6 +349,9 @@ export class World<MemberState> {
       if (text !== undefined) this.spectator.line(this.now, machine.plan.name, text);
     }
     if (effect.kind === "witness") return this.#ask(machine, effect);
+    if (effect.kind === "seats") {
+      this.faults.set(`seats ${effect.outcome}`, (this.faults.get(`seats ${effect.outcome}`) ?? 0) + 1);
+    }
     if (effect.kind === "pardon") {
       const rest = slowly(this.plan, RETIREMENT * this.plan.timeout);
       machine.intent.pardon(effect.election ?? DEFAULT_ELECTION, this.now + rest);

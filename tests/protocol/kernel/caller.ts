@@ -9,7 +9,7 @@ import { recordStatusOf } from "../../../support/harness/kernel.ts";
 import type { Candidacy, HeldAnswers, LeaseState, PeerClaim } from "../../../src/core/lease/mod.ts";
 import type { Answer, Request, TermId, Vote } from "../../../src/core/message/message.ts";
 import type { RecordStatus } from "../../../src/core/message/record.ts";
-import type { Draft, NewSet, Process, Recorded } from "../../../src/core/voters/mod.ts";
+import type { Change, Draft, NewSet, Process, Recorded } from "../../../src/core/voters/mod.ts";
 import { type Dice, ELECTIONS, lease, type Member, OUTAGE, TIMEOUT, voters, World } from "./world.ts";
 
 type Action = (member: Member) => void;
@@ -300,6 +300,7 @@ class Caller {
       keep: dice.some(base?.sets ?? [], dice.pick([0, 0.5])),
       append: dice.chance(0.8) ? append : undefined,
       notice: dice.chance(0.2),
+      waiter: this.#anyWaiter(),
       renews: dice.chance(0.2),
     };
     return dice.pick<Draft>([change, change, change, { found: append }, { found: append }, "blank", "stood"]);
@@ -328,8 +329,13 @@ class Caller {
       keep,
       append: isNeeded || dice.chance(0.4) ? append : undefined,
       notice,
+      waiter: this.#anyWaiter(),
       renews: isNeeded && keep.length === 0 && dice.chance(0.2),
     };
+  }
+
+  #anyWaiter(): Change["waiter"] {
+    return this.#dice.pick<Change["waiter"]>([undefined, { hasWork: true }, "refused"]);
   }
 
   /** Its voters even come with the places of other processes. */

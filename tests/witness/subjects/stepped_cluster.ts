@@ -37,6 +37,7 @@ export interface SteppedMember {
   readonly democracy: Democracy;
   hasNetwork: boolean;
   hasStore: boolean;
+  canWrite: boolean;
 }
 
 /** A write that the store has accepted. */
@@ -88,7 +89,7 @@ export class SteppedCluster implements AsyncDisposable {
       ...{ witness: this.#witness(() => member), patient: false, timeout: TIMEOUT, outage: OUTAGE, logger: quiet },
     };
     const democracy = new code.Democracy(onPlatform(options, { clock, scope: "", start }));
-    const member: SteppedMember = { democracy, hasNetwork: true, hasStore: true };
+    const member: SteppedMember = { democracy, hasNetwork: true, hasStore: true, canWrite: true };
     this.#members.add(member);
     return member;
   }
@@ -139,6 +140,7 @@ export class SteppedCluster implements AsyncDisposable {
       read: (key) => call(() => this.#store.read(key, NEVER)),
       swap: (key, expected, next) =>
         call(async () => {
+          if (!member().canWrite) throw new Error("the store takes no write");
           const isStored = await this.#store.swap(key, expected, next, NEVER);
           if (key !== CLUSTER) return isStored;
           if (isStored) this.writes.push({ ...parseRecord(next, key).record, at: this.now, by: member() });

@@ -5,7 +5,7 @@
  */
 
 import { FIRST_SEED_WITH_DISKS } from "../../../../support/simulate/world/disks.ts";
-import { FIRST_SEED_WITH_HOSTS } from "../../../../support/simulate/world/witness_plan.ts";
+import { FIRST_SEED_WITH_HOSTS, FIRST_SEED_WITH_ISLANDS } from "../../../../support/simulate/world/witness_plan.ts";
 import type { Mutant } from "./mutant.ts";
 
 export const CHECKS: readonly Mutant[] = [
@@ -38,6 +38,11 @@ export const CHECKS: readonly Mutant[] = [
       },
     ],
     search: { only: "seeds", check: "congestion" },
+  },
+  {
+    bug: "voters never give their seats to a waiter",
+    changes: [{ of: "answerNotice", instead: "(real, self, removal) => removal" }],
+    search: { from: FIRST_SEED_WITH_ISLANDS, only: "seeds", check: "seats" },
   },
   {
     bug: "every set gets the wrong outage",

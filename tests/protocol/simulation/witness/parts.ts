@@ -10,13 +10,19 @@ import { measureCrowd, measureSteady } from "../../../../support/simulate/fleet/
 import { runSeed } from "../../../../support/simulate/run_seed.ts";
 import { include, noTotals, replayCommand, seedsFrom } from "../../../../support/simulate/sweep.ts";
 import { carryOf } from "../../../../support/simulate/world/carry.ts";
-import { FIRST_SEED_WITH_WITNESS } from "../../../../support/simulate/world/witness_plan.ts";
+import { FIRST_SEED_WITH_ISLANDS, FIRST_SEED_WITH_WITNESS } from "../../../../support/simulate/world/witness_plan.ts";
 import * as core from "../../../../src/core/step.ts";
 
 const FAULTS = ["new pod", "deleted pod", "crash", "close", "offline", "slow witness", "lag", "erase", "stored"];
 
 /** Registers a test of `count` seeds or walks. It skips the first `from` after `base`. */
-export function testSweep(kind: "seeds" | "walks", from: number, count: number, base = FIRST_SEED_WITH_WITNESS): void {
+export function testSweep(
+  kind: "seeds" | "walks",
+  from: number,
+  count: number,
+  base = FIRST_SEED_WITH_WITNESS,
+  faults = FAULTS,
+): void {
   const first = base + from;
   Deno.test(`every promise holds with a witness in ${kind} ${first} to ${first + count - 1}`, () => {
     const totals = noTotals();
@@ -26,8 +32,13 @@ export function testSweep(kind: "seeds" | "walks", from: number, count: number, 
       include(totals, outcome);
     }
     assertGreater(totals.elections, count, "elections");
-    for (const fault of FAULTS) assertGreater(totals.faults[fault] ?? 0, 0, `events of the kind "${fault}"`);
+    for (const fault of faults) assertGreater(totals.faults[fault] ?? 0, 0, `events of the kind "${fault}"`);
   });
+}
+
+/** Registers a test of `count` seeds in which UDP does not pass between all members. */
+export function testIslands(from: number, count: number): void {
+  testSweep("seeds", from, count, FIRST_SEED_WITH_ISLANDS, ["crash", "close", "stored", "seats given"]);
 }
 
 /** Registers a test of each cost of a Deployment, over that many seeds. */

@@ -22,8 +22,11 @@ export interface Task {
   readonly options: Pick<Options, "id" | "interval" | "timeout" | "outage" | "patient">;
 }
 
-/** "exhaust" takes the pool's only connection, and "refill" returns it. "block" stops the main thread for two outages. */
-export type Command = "exhaust" | "refill" | "block" | "close";
+/**
+ * "exhaust" takes the pool's only connection, and "refill" returns it. "block" stops the main thread for two outages.
+ * "work" declares a loop.
+ */
+export type Command = "exhaust" | "refill" | "block" | "work" | "close";
 
 /** A line of its output. */
 export interface State {
@@ -104,6 +107,7 @@ for await (const command of readLines(Deno.stdin.readable) as AsyncIterable<Comm
   if (command === "close") break;
   if (command === "exhaust") held = await store.pool?.connect();
   if (command === "refill") held?.release();
+  if (command === "work") void democracy.whileLeading(ignore);
   if (command === "block") block(2 * (options.outage ?? 0));
 }
 await democracy.close();

@@ -166,6 +166,18 @@ const SCENES: Readonly<Record<string, Scene>> = {
     },
   },
   "members that cannot reach each other elect one through the witness": { kinds: BOTH, play: leadThroughWitness },
+  "a member without work gives way to a worker that it cannot reach": {
+    kinds: BOTH,
+    always: "postgres",
+    async play(site) {
+      await site.network.impose(...APART);
+      const [idle] = await site.found(1);
+      const worker = site.start(PLACES[1]);
+      await worker.tell("work");
+      await site.leaderAmong([worker]);
+      await site.until("the former leader says why", () => isWarned(idle, /becomes the only voter/u));
+    },
+  },
   "members that all have the same IP address elect one through the witness": {
     kinds: BOTH,
     async play(site) {
