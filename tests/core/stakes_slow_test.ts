@@ -71,8 +71,8 @@ for (const election of [DEFAULT_ELECTION, ...inFullRun("outbox")]) {
       const early = watch(300);
       const late = watch(300);
       assertLess(Math.max(early.longestVacancy, late.longestVacancy), 5 * TIMEOUT);
-      // At the lower loss, the worker often proves itself, and so earns prompt hand-overs.
-      if (loss > 0.8) assertLessOrEqual(late.handOvers.length, 300 / 64 + 1);
+      const gaps = late.handOvers.slice(1).map(({ at }, n) => at - late.handOvers[n].at);
+      assertLessOrEqual(4 * TIMEOUT, Math.min(...gaps));
       cluster.passes = () => true;
       cluster.runUntil(() => leader() === WORKER, 67 * TIMEOUT);
     });

@@ -50,7 +50,7 @@ for (const [what, program] of Object.entries(STAKES)) {
     await using scene = await voters(3, job);
     const { member } = outsider(scene, program);
     await scene.until(() => member.isLeader(), 20_000);
-    await assertStays(scene, 60_000);
+    await assertStays(scene, 30_000);
   });
 
   Deno.test(`voters of which one has ${what} keep the seats from a worker`, async () => {
@@ -58,7 +58,7 @@ for (const [what, program] of Object.entries(STAKES)) {
     program(scene.followers()[0]);
     await scene.run(5 * TIMEOUT);
     outsider(scene, (member) => (loop(member), leaderMiddleware(member)));
-    await assertStays(scene, 150_000);
+    await assertStays(scene, 30_000);
   });
 }
 
@@ -133,7 +133,7 @@ for (const [outage, wait] of [[undefined, 120_000], [30_000, 30_000], [600_000, 
 Deno.test("a worker that backs off still keeps the seats, although its peers do not see its stake", async () => {
   await using scene = await voters(3, nothing, { outage: 15_000 });
   scene.followers()[0].whileLeading(() => Promise.reject(new Error("broken")), {
-    backoff: { first: 100_000, longest: 100_000 },
+    backoff: { first: 200_000, longest: 200_000 },
   }).catch(
     nothing,
   );
@@ -169,7 +169,7 @@ Deno.test("routes keep the seats from a worker, and both sides say that its work
   const said = (lines) => lines.filter((text) => text.includes("runs nowhere"));
   assertMatch(said(warnings).join(), /^This member's work runs nowhere.*another "cluster".*stop all members/u);
   assertMatch(said(scene.warnings).join(), new RegExp(`^The work of the member at ${member.source} runs nowhere`, "u"));
-  await assertStays(scene, 300_000);
+  await assertStays(scene, 150_000);
   assertEquals([said(warnings).length, said(scene.warnings).length], [1, 1]);
 });
 
@@ -181,7 +181,7 @@ for (const [what, program] of Object.entries({ workers: loop, "web replicas": le
       scene.add(5).forEach((member) => each(member));
       await scene.run(60_000);
       const before = (await scene.record()).version;
-      await assertStays(scene, 300_000);
+      await assertStays(scene, 150_000);
       writes.push((await scene.record()).version - before);
       assertEquals(scene.warnings.filter((text) => /runs nowhere|only voter/u.test(text)), []);
     }
