@@ -38,9 +38,13 @@ for (const name of [undefined, "outbox"]) {
       const { status, body, warnings } = await post(name, (leader) => (loop(leader), probes()), ownWork);
       assertEquals([status, warnings.length], [502, 1]);
       assertMatch(body, /does not serve these routes.*an election of their own/u);
-      assertMatch(warnings[0], /has a loop and no wrapper.*election\("web"\)/u);
+      assertMatch(warnings[0], /has no wrapper.*election\("web"\)/u);
     });
   }
+
+  Deno.test(`${kind}: so does a 200 from a leader that has nothing in the election`, async () => {
+    assertEquals((await post(name, () => probes())).status, 502);
+  });
 
   Deno.test(`${kind}: so does a 200 from a loop that resigns as it answers`, async () => {
     const program = (leader) => (loop(leader), () => leader.resign().then(probes()));
@@ -51,6 +55,10 @@ for (const name of [undefined, "outbox"]) {
     "another status": [404, (leader) => (loop(leader), probes(404))],
     "the answer of a task": [200, (leader) => (void leader.lead(nothing), probes())],
     "the answer of a wrapper": [200, (leader) => (loop(leader), onLeader(leader, probes()))],
+    "the answer of a wrapper without a loop, which the request has created": [
+      200,
+      (leader) => (request) => onLeader(leader, probes())(request),
+    ],
     "the answer of a wrapper that the request has created": [
       200,
       (leader) => (loop(leader), (request) => onLeader(leader, probes())(request)),

@@ -49,7 +49,7 @@ export interface GatedElection extends RoutingScope, Pick<Office, "token" | "rem
   isHandingOver(): boolean;
   /** Returns the known leader, unless that is this member. */
   leadingPeer(): LeaderInfo | null;
-  /** Returns the token of the latest peer that has led with a loop and no routes, unless it has shown routes since. */
+  /** Returns the token of the latest peer that has led without routes, unless it has shown some since. */
   routelessToken(): number | undefined;
 }
 

@@ -11,8 +11,9 @@ import type { Effect } from "../../core/effect.ts";
 /** How the voters have answered that member. */
 export type SeatsNews = Extract<Effect, { kind: "seats" }>;
 
-const CURE = 'Let UDP pass between them. If it cannot, give the members with routes another "cluster", while the ' +
-  `workers keep theirs, and declare each job on one side only. ${ON_CHANGING.cluster}`;
+const CURE = 'Give the members with routes another "cluster", while the workers keep theirs, and declare each job ' +
+  `on one side only. ${ON_CHANGING.cluster}. Or let UDP pass between them, and if the workers do not serve the ` +
+  "routes, give those an election of their own";
 
 /** Returns the line for the answer. */
 export function seatsLine({ outcome, waiter }: SeatsNews): Line {

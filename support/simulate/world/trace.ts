@@ -113,7 +113,7 @@ export function describeEffect<MemberState>(
     case "finishing":
       return `is finishing ${effect.election ?? "the default election"}`;
     case "routeless":
-      return effect.token === undefined ? "sees a leader's routes" : `sees no routes in term ${effect.token}`;
+      return undefined;
     case "seats":
       return `the seats that ${effect.waiter} asks for are ${effect.outcome}`;
     case "pardon":
