@@ -40,19 +40,19 @@ export class Minter {
   readonly clock: Clock;
   /** Logs failures and the recovery. All elections share it, so that one outage is not logged for each of them. */
   readonly trouble: TroubleLog;
+  /** The member's option of that name, in ms. */
+  readonly timeout: number;
   readonly #fencing: Fencing;
-  readonly #timeout: number;
   readonly #deadline: number;
   readonly #requests = new Semaphore(LIMITS.mints);
   /** When `fencing` last answered, in monotonic ms. */
   #answeredAt = -Infinity;
 
-  /** `timeout` is the member's option of that name, in ms. */
   constructor(fencing: Fencing, timeout: number, clock: Clock, log: Log) {
     this.clock = clock;
     this.trouble = new TroubleLog(log, "mint");
     this.#fencing = fencing;
-    this.#timeout = timeout;
+    this.timeout = timeout;
     this.#deadline = fencing.mintTimeout ?? Math.max(DEADLINE.least, DEADLINE.timeouts * timeout);
   }
 
@@ -61,7 +61,7 @@ export class Minter {
    * shorter than the two timeouts for which any resignation keeps a member out.
    */
   newStandAside(): StandAside {
-    const first = 4 * this.#timeout;
+    const first = 4 * this.timeout;
     return new StandAside(first, Math.max(first, MAX_ASIDE), this.clock);
   }
 
@@ -116,6 +116,13 @@ export interface MintingHandlers {
   onChange(): void;
 }
 
+/** A request that has failed. */
+export interface MintFailure {
+  readonly text: string;
+  /** Whether it has taken a `timeout` or longer. */
+  readonly wasSlow: boolean;
+}
+
 /** The token requests of one election. */
 export class Minting {
   readonly #minter: Minter;
@@ -124,7 +131,7 @@ export class Minting {
   readonly #aside: StandAside;
   #current: AbortController | undefined;
   #term: number | undefined;
-  #failure: { readonly text: string; readonly cancel: () => void } | undefined;
+  #failure: MintFailure & { readonly cancel: () => void } | undefined;
 
   constructor(minter: Minter, leader: Pick<MintRequest, "id" | "election">, handlers: MintingHandlers) {
     this.#minter = minter;
@@ -139,8 +146,8 @@ export class Minting {
   }
 
   /** Why the last request failed. It is set for as long as the member is demoted. */
-  get failure(): string | undefined {
-    return this.#failure?.text;
+  get failure(): MintFailure | undefined {
+    return this.#failure;
   }
 
   /** Requests a token for `term` and cancels any pending request. `null` only cancels. */
@@ -149,8 +156,10 @@ export class Minting {
     this.#term = term ?? undefined;
     if (term === null) return;
     const { signal } = this.#current = new AbortController();
+    const { clock, timeout } = this.#minter;
+    const startedAt = clock.now();
     try {
-      // The deadline is doubled only while this member is demoted, so the longer wait keeps no peer from the same work.
+      // The deadline is doubled only while this member is demoted, so the longer wait keeps no peer from its work or routes.
       const token = await this.#minter.mint({ ...this.#for, term, signal }, this.#failure ? this.#aside.failures : 0);
       if (signal.aborted) return;
       this.#term = undefined;
@@ -158,7 +167,7 @@ export class Minting {
       this.#forgive();
       this.#handlers.onToken(term, token);
     } catch (error) {
-      if (!signal.aborted) this.#fail(term, error);
+      if (!signal.aborted) this.#fail(term, error, clock.now() - startedAt >= timeout);
     }
   }
 
@@ -168,12 +177,12 @@ export class Minting {
     this.#failure?.cancel();
   }
 
-  #fail(term: number, error: unknown): void {
+  #fail(term: number, error: unknown, wasSlow: boolean): void {
     const ms = doubled(DEMOTION.first, this.#aside.failures, DEMOTION.longest);
     const text = isError(error) ? error.message : describe(error);
     this.#term = undefined;
     this.#failure?.cancel();
-    this.#failure = { text, cancel: this.#minter.clock.after(ms, () => this.#forgive()) };
+    this.#failure = { text, wasSlow, cancel: this.#minter.clock.after(ms, () => this.#forgive()) };
     this.#handlers.onFailure(term, error, this.#aside.fail());
     this.#handlers.onChange();
   }

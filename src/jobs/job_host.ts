@@ -130,6 +130,7 @@ function hostFor(member: LocalMember): JobHost {
   const { settings, over, loop, named, roster, witness, platform, waits, isFake } = member;
   const { formerLock } = traitsOf(witness);
   const hasRecordLeases = formerLock === undefined;
+  const needsLead = !hasRecordLeases || member.isFenced;
   const store = witness?.jobs ?? witness;
   return {
     settings,
@@ -150,13 +151,13 @@ function hostFor(member: LocalMember): JobHost {
     isLockedOut: () => formerLock !== undefined && member.isLockedOut(),
     isLeaving: () => !member.life.isOpen,
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
-    mayBypass: () => hasRecordLeases && !member.isFenced && member.mayLead() && member.peersRecord() === undefined,
+    mayBypass: () => !needsLead && member.mayLead() && member.peersRecord() === undefined,
     peersRecord: () => member.peersRecord(),
     isBesideListed: () => member.isBesideListed(),
     whyNobody: () => member.quorum().why,
     enter(election, runs, target): NamedHandle {
       member.checkMayEnter([election]);
-      return named.enter(election, { byWeight: false, rebalances: true, ...waits, runs }, target);
+      return named.enter(election, { byWeight: false, rebalances: true, ...waits, runs, needsLead }, target);
     },
     publish: (value) => member.publishOwn(JOB_CHANNEL, value),
     subscribe: (listener) => member.subscribeOwn(JOB_CHANNEL, listener),

@@ -11,7 +11,13 @@ import { WitnessError } from "../base/errors.ts";
 import { objectIn } from "../base/json_text.ts";
 import { LIMITS } from "../base/limits.ts";
 import { WITNESS_FIELD } from "../contracts/store_calls.ts";
-import type { RecordedSet, RecordedVoter, Waiter, WitnessRecord } from "../core/message/record.ts";
+import {
+  NEEDS,
+  type RecordedSet,
+  type RecordedVoter,
+  type Waiter,
+  type WitnessRecord,
+} from "../core/message/record.ts";
 import { textBytes } from "../core/message/size.ts";
 import { flawIn } from "./record.ts";
 
@@ -43,7 +49,7 @@ export function formatRecord(
     version,
     notice,
     stood,
-    waiter: waiter && { ...voterJson(waiter), hasWork: waiter.hasWork, isRefused: waiter.isRefused },
+    waiter: waiter && { ...voterJson(waiter), has: waiter.has, isRefused: waiter.isRefused },
     floor,
     outage,
     sets: texts,
@@ -123,7 +129,7 @@ function voterIn(json: unknown): RecordedVoter {
 function waiterIn(json: unknown): Waiter {
   return {
     ...voterIn(json),
-    hasWork: field(json, "hasWork", isBoolean),
+    has: field(json, "has", (value) => NEEDS.some((need) => need === value)),
     isRefused: field(json, "isRefused", isBoolean),
   };
 }

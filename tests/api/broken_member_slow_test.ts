@@ -132,8 +132,14 @@ for (const [failsAfter, expected] of [[10, [6, 80, 80]], [70, [6, 120, 480]]]) {
   });
 }
 
+Deno.test("a favourite by weight is held down too", async () => {
+  await using service = new Service();
+  await service.start(named({ rank: "weight" }), 70 * SECOND);
+  await service.failure(2);
+  assertGreaterOrEqual(await service.timeAway(), 119);
+});
+
 const NOT_HELD_DOWN = {
-  "a favourite by weight": [named({ rank: "weight" }), 70 * SECOND],
   "a lone member": [named(), 70 * SECOND, 1],
   "a member whose failures are over five minutes apart": [named(), 310 * SECOND],
 };

@@ -156,6 +156,16 @@ for (const name of [undefined, "outbox"]) {
     });
   }
 
+  Deno.test(`${kind}: a worker whose mint hangs seldom takes the lead from routes`, async () => {
+    const mint = ({ id, term }) => id === "member-2" ? new Promise(nothing) : term;
+    await using scene = await trio(name, { fencing: { mint }, logger: quiet });
+    leaderMiddleware(scene.elections[0]);
+    both(scene.elections[2]);
+    let served = 0;
+    for (let second = 0; second < 200; second++) served += Number(await scene.leaderAfter(1000) === 0);
+    assert(served >= 175, `${served} of 200 s`);
+  });
+
   Deno.test(`${kind}: a lead() that is called while leading makes nobody yield`, async () => {
     await using scene = await trio(name);
     void scene.elections[0].lead(aborted);

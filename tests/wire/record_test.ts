@@ -69,7 +69,7 @@ Deno.test("a wait's progress is an optional field of format 1", () => {
 });
 
 Deno.test("a notice's waiter is one more field of format 1", () => {
-  const named = { address: bob.address, boot: BOB, hasWork: true, isRefused: false };
+  const named = { address: bob.address, boot: BOB, has: "loop", isRefused: false };
   for (const place of ["", "9d1c00aa42f07e35"]) {
     const record = { ...RECORD, waiter: { ...named, place } };
     const text = formatRecord({ record, key: KEY });
@@ -97,7 +97,7 @@ Deno.test("a text that is no record of this format is an error that says what to
     [edited((json) => ({ ...json, version: 5 })), damaged("its sets are out of order")],
     [edited((json) => ({ ...json, floor: 2 ** 52 })), damaged('"floor" is out of range')],
     ...[-1, "7", null].map((stood) => [edited((json) => ({ ...json, stood })), damaged('"stood" is invalid')]),
-    [edited((json) => ({ ...json, waiter: voters[0] })), damaged('"hasWork" is missing')],
+    [edited((json) => ({ ...json, waiter: voters[0] })), damaged('"has" is missing')],
     [edited((json) => ({ ...json, waiter: null })), damaged('"address" is missing')],
     [edited((json) => ({ ...json, key: "short" })), damaged('"key" is invalid')],
     [edited((json) => ({ ...json, ended: ["00000000000000ff"] })), damaged('"ended" is not')],

@@ -27,10 +27,14 @@ export interface RecordedSet {
   readonly voters: readonly RecordedVoter[];
 }
 
+/** What a member needs the lead for, in rising order. A shard counts as a loop. */
+export const NEEDS = ["routes", "task", "loop"] as const;
+/** One of {@linkcode NEEDS}. */
+export type Need = typeof NEEDS[number];
+
 /** The writer of a notice, if it asks to become the only voter. See `../witness/waiter.ts`. */
 export interface Waiter extends RecordedVoter {
-  /** Whether it has work, and not only routes. */
-  readonly hasWork: boolean;
+  readonly has: Need;
   /** Whether a voter has answered that the voters stay for the sake of routes alone. */
   readonly isRefused: boolean;
 }

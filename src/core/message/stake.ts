@@ -25,6 +25,8 @@ export interface Stakes {
   readonly own: Stake;
   /** What it shows its peers. At most `own`, so that no two members yield to each other. */
   readonly shown: Stake;
+  /** Whether it has routes, which the stake of a task does not say. */
+  readonly hasRoutes?: boolean;
 }
 
 /** The stakes with which a member enters an election before it has declared work there. */

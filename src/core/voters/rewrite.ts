@@ -18,7 +18,7 @@ import { LIMITS } from "../../base/limits.ts";
 import type { Ticket } from "../input.ts";
 import { cookieOf } from "../message/cookie.ts";
 import type { Boot } from "../message/message.ts";
-import { keyOf, lists, type RecordedSet, type Waiter, type WitnessRecord } from "../message/record.ts";
+import { keyOf, lists, type Need, type RecordedSet, type Waiter, type WitnessRecord } from "../message/record.ts";
 import { expect } from "../util/invariant.ts";
 import { createNonces } from "../util/nonce.ts";
 import { knownPlace } from "./ends.ts";
@@ -37,8 +37,8 @@ export interface Change {
   /** The new current set, if any. */
   readonly append?: NewSet;
   readonly notice: boolean;
-  /** Whom a notice names as its waiter: this member, or the base's waiter, which is then refused. */
-  readonly waiter?: { readonly hasWork: boolean } | "refused";
+  /** Whom a notice names as its waiter: this member, with its need, or the base's waiter, which is then refused. */
+  readonly waiter?: Need | "refused";
   /** Whether it begins a new lineage. See {@linkcode mayRenew}. */
   readonly renews?: boolean;
 }
@@ -200,7 +200,7 @@ function rewrite(self: Recorded, { keep, append, notice, renews, ...change }: Ch
 /** Policy does not name the process, because a false place could end a voter that runs. */
 function waiterFor({ waiter, place, owner: { config } }: Recorded, named: Change["waiter"]): Waiter | undefined {
   if (named === "refused") return waiter && { ...waiter, isRefused: true };
-  return named && { address: config.address, boot: config.boot, place, hasWork: named.hasWork, isRefused: false };
+  return named && { address: config.address, boot: config.boot, place, has: named, isRefused: false };
 }
 
 /** Returns the first record of a new cluster. It is safe only if no member of an earlier one runs. */

@@ -15,8 +15,8 @@ export interface Declared {
   readonly hasRoutes: boolean;
   /** Whether the program behind a command has a `url`. It cannot have a wrapper, so its loop counts as having routes. */
   readonly servesAtUrl: boolean;
-  /** Whether the member's last request for a token has failed. */
-  readonly cannotMint: boolean;
+  /** Set while a failed request for a token counts. A `"slow"` one has left the election without a leader for long. */
+  readonly failedMint: "quick" | "slow" | undefined;
 }
 
 /** Whether the member has work, as opposed to only routes or nothing. */
@@ -26,25 +26,24 @@ export function hasWork(declared: Declared): boolean {
 
 /** Returns the stakes that follow from what the member has. */
 export function stakesOf(declared: Declared): Stakes {
-  const { calls, hasRoutes, servesAtUrl, cannotMint } = declared;
+  const { calls, hasRoutes, servesAtUrl, failedMint } = declared;
   const work = workOf(declared);
-  // The member then yields to a peer with the same work. It stays above members without work, or the work would run
-  // nowhere for as long as the failure counts.
-  if (cannotMint && hasWork(declared)) return both(work === STAKE.loop ? STAKE.task : STAKE.routes);
+  // The member then yields to a peer with the same work. It stays above members that have nothing, or the work would
+  // run nowhere for as long as the failure counts. But it takes no lead from routes if each try stops them for long.
+  if (failedMint !== undefined && hasWork(declared)) {
+    const lowered = work === STAKE.loop && failedMint === "quick" ? STAKE.task : STAKE.routes;
+    return { own: lowered, shown: lowered, hasRoutes };
+  }
   const shown = work === STAKE.loop && (hasRoutes || servesAtUrl)
     ? STAKE.loopAndRoutes
     : higher(work, hasRoutes ? STAKE.routes : work);
   // No peer takes the lead from a task that waits or runs. Once the task has returned, a peer with a loop does.
-  if (calls.hasOpenLead) return { own: STAKE.loopAndRoutes, shown };
-  return { own: higher(shown, calls.has("uses") ? STAKE.task : shown), shown };
+  const own = calls.hasOpenLead ? STAKE.loopAndRoutes : higher(shown, calls.has("uses") ? STAKE.task : shown);
+  return { own, shown, hasRoutes };
 }
 
 function workOf({ calls, fixed }: Declared): Stake {
   return fixed ?? (calls.has("loops") ? STAKE.loop : calls.has("wants") ? STAKE.task : STAKE.nothing);
-}
-
-function both(stake: Stake): Stakes {
-  return { own: stake, shown: stake };
 }
 
 function higher(one: Stake, other: Stake): Stake {

@@ -23,7 +23,7 @@ export function seatsLine({ outcome, waiter }: SeatsNews): Line {
         "warn",
         "configuration",
         `The member at ${waiter} becomes the only voter, and will lead. It has work or ` +
-        "routes and cannot be reached, and no member here has declared any. If members work through events or " +
+        "routes and cannot be reached, and no member here has any left. If members work through events or " +
         "isLeader(), let them call whileLeading(() => {})",
         { waiter },
       ];

@@ -335,7 +335,7 @@ class Caller {
   }
 
   #anyWaiter(): Change["waiter"] {
-    return this.#dice.pick<Change["waiter"]>([undefined, { hasWork: true }, "refused"]);
+    return this.#dice.pick<Change["waiter"]>([undefined, "loop", "refused"]);
   }
 
   /** Its voters even come with the places of other processes. */

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertLessOrEqual, assertMatch } from "@std/assert";
 import { leaderMiddleware } from "../../../src/http/mod.ts";
-import { schedule } from "../../../src/jobs/mod.ts";
+import { runOnce, schedule } from "../../../src/jobs/mod.ts";
 import { collecting } from "../../../support/harness/logged.ts";
 import { fleet, settled, TIMEOUT } from "./fleet.ts";
 
@@ -66,6 +66,55 @@ Deno.test("a member with only jobs, or one that is not eligible, asks for no sea
   await using scene = await voters(1, nothing);
   outsider(scene, job);
   outsider(scene, loop, { eligible: false });
+  await assertStays(scene, 60_000);
+});
+
+for (const size of [1, 3]) {
+  Deno.test(`a job's run goes on while ${size} voters give their seats away`, async () => {
+    await using scene = await voters(size, nothing);
+    const outcomes = [];
+    const migrate = ({ signal }) => scene.network.sleep(40_000).then(() => void outcomes.push(signal.aborted));
+    for (const member of scene.members()) runOnce(member, "migration", migrate).catch(nothing);
+    await scene.run(3000);
+    const { member } = outsider(scene, loop);
+    await scene.run(60_000);
+    assertEquals([member.isLeader(), outcomes], [true, [false]]);
+  });
+}
+
+Deno.test("with fencing, a job needs its lead, and so counts on both sides", async () => {
+  await using scene = await voters(1, nothing, { fencing: { mint: ({ term }) => term } });
+  const { member } = outsider(scene, job);
+  await scene.until(() => member.isLeader(), 20_000);
+  outsider(scene, loop);
+  await assertStays(scene, 30_000);
+});
+
+for (const size of [1, 3]) {
+  Deno.test(`among ${size} voters, a task that has returned gives way to a loop, but not to a task`, async () => {
+    await using scene = await voters(size, nothing);
+    await scene.leader().lead(nothing);
+    const script = outsider(scene, STAKES["a task"]);
+    await assertStays(scene, 30_000);
+    await scene.close([script.member]);
+    const { member } = outsider(scene, loop);
+    await scene.until(() => member.isLeader(), 25_000);
+  });
+
+  Deno.test(`among ${size} voters, routes keep the seats beside a task that has returned`, async () => {
+    await using scene = await voters(size, nothing);
+    await scene.leader().lead(nothing);
+    leaderMiddleware(scene.leader());
+    outsider(scene, loop);
+    await assertStays(scene, 40_000);
+  });
+}
+
+Deno.test("a waiter that closes gets no seats", async () => {
+  await using scene = await voters(1, nothing, { outage: 60_000 });
+  const { member } = outsider(scene, loop);
+  while ((await scene.record()).waiter === undefined) await scene.run(100);
+  await scene.close([member]);
   await assertStays(scene, 60_000);
 });
 

@@ -79,7 +79,9 @@ export function takeLeaderHint(self: ElectionState, leaderHint: LeaderHint): voi
     return;
   }
   // In a large cluster the next ping to the leader may be far off, but applications need its metadata first.
-  if (lacksMetadata(peer)) lookUp(self.membership, peer);
+  // A member that forwards requests also needs the leader's latest stake, if that shows no routes so far.
+  const awaitsRoutes = self.default.stakes.hasRoutes && self.default.routeless?.boot === peer.boot;
+  if (lacksMetadata(peer) || awaitsRoutes) lookUp(self.membership, peer);
   follow(self, peer, leaderHint, leaderHint.beat);
 }
 
