@@ -80,8 +80,9 @@ function withWitness(plan: SeedPlan): SeedPlan {
   const faultsEnd = (hasIslands ? 120 : 30) * timeout;
   return {
     ...plan,
-    // Shards would give every member work.
-    ...hasIslands && { hasIslands, shards: undefined },
+    // Shards would give every member work. And in so long a run, a heartbeat that is a whole interval late would now and
+    // then make a leader replace a voter, as it should, while `recovery` expects no write.
+    ...hasIslands && { hasIslands, shards: undefined, lateness: Math.min(plan.lateness, interval / 2) },
     timeout,
     machines,
     faultsEnd,
