@@ -75,8 +75,9 @@ export function noteWaiter(self: WitnessState): void {
 }
 
 /**
- * Takes a new current set. If it seats the waiter, this member ends its leads at once: none has work, and their leases
- * would run out as if the voters had failed. A job's lease does run out, so that its run has time to go on without it.
+ * Takes a new current set. If it seats the waiter, this member ends its leads at once: none has running work, and their
+ * leases would run out as if the voters had failed. A job's lease does run out, so that its run has time to go on
+ * without it.
  */
 export function noteSeats(self: WitnessState, { number, voters }: RecordedSet): void {
   const { seats, election, context: { config, effects } } = self;
