@@ -24,10 +24,8 @@ async function post(name, program, ownWork = nothing) {
   ownWork(follower);
   await network.until(() => leader.isLeader());
   await network.advance(1000);
-  let response;
   const forward = onLeader(follower, () => new Response("ran on the follower"), { hold: 0 });
-  void forward(new Request("http://shop.test/orders", { method: "POST" })).then((given) => response = given);
-  while (response === undefined) await Promise.all([network.advance(10), new Promise((go) => setTimeout(go, 5))]);
+  const response = await forward(new Request("http://shop.test/orders", { method: "POST" }));
   return { status: response.status, body: await response.text(), warnings };
 }
 

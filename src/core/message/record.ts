@@ -27,7 +27,7 @@ export interface RecordedSet {
   readonly voters: readonly RecordedVoter[];
 }
 
-/** What a member needs the lead for, in rising order. A shard counts as a loop. */
+/** The reasons for which a member can need the lead, in rising order. See `../witness/needs.ts`. */
 export const NEEDS = ["routes", "task", "loop"] as const;
 /** One of {@linkcode NEEDS}. */
 export type Need = typeof NEEDS[number];

@@ -36,3 +36,5 @@ export const NO_STAKES: Stakes = { own: STAKE.nothing, shown: STAKE.nothing };
  * which would say that it has no routes.
  */
 export const WORK_STAKES: Stakes = { own: STAKE.loopAndRoutes, shown: STAKE.task };
+/** The stakes for a job that runs only under its lead. It shows more, so that its peers keep the voters' seats for it. */
+export const LEAD_NEEDED_STAKES: Stakes = { own: STAKE.loopAndRoutes, shown: STAKE.loopAndRoutes };

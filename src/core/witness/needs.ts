@@ -1,36 +1,39 @@
 /**
- * What this member and its peers need the lead for, in any election. A job needs none if it also runs without its lead.
- * See `waiter.ts`.
+ * Finds the _needs_ for the lead that this member and its peers have, in any election. `waiter.ts` compares them.
+ *
+ * A shard counts as a loop. A job has no need if it also runs without its lead. Otherwise it counts as routes do: it
+ * keeps the seats, and a worker that it keeps them from is told so.
  *
  * @module
  */
 
-import { mayLeadNamed, shownStake } from "../election/stakes.ts";
 import type { Participation } from "../election/participation.ts";
+import { mayLeadNamed, shownStake } from "../election/stakes.ts";
 import { isHolder, isNamedParticipation } from "../election/state.ts";
 import { JOB_PREFIX } from "../message/job_prefix.ts";
-import type { ListEntry } from "../message/message.ts";
+import type { ElectionName, ListEntry } from "../message/message.ts";
 import { type Need, NEEDS } from "../message/record.ts";
 import { isLoop, STAKE, type Stake } from "../message/stake.ts";
 import { reachesPeer } from "./choice.ts";
 import type { WitnessState } from "./state.ts";
 
 /** Whether this is the election of a job that also runs without its lead. */
-export function isLeadOptional(participation: Participation): boolean {
-  return isNamedParticipation(participation) && participation.isJob === true && !participation.needsLead;
+export function isLeadOptional({ election, stakes }: Participation): boolean {
+  return isJob(election) && !isLoop(stakes.shown);
 }
 
 /** Returns the highest need for which this member could lead now. */
 export function readyNeed(self: WitnessState): Need | undefined {
   const { election, context: { now } } = self;
   const ready = participationsOf(self).filter((each) => !each.isLastResort && now >= each.retiredUntil);
-  const needs = new Set(ready.map((each) => needOf(shownStake(election, each), lasts(each))));
+  const needs = new Set(ready.map((each) => needOf(each.election, shownStake(election, each), isShard(each))));
   return NEEDS.findLast((need) => needs.has(need));
 }
 
 /** Whether a `lead` of this member waits or runs, and so yields to nobody. */
 export function hasOpenTask(self: WitnessState): boolean {
-  return self.context.config.eligible && participationsOf(self).some(({ stakes }) => stakes.own > STAKE.task);
+  return self.context.config.eligible &&
+    participationsOf(self).some(({ election, stakes }) => stakes.own > STAKE.task && !isJob(election));
 }
 
 /**
@@ -42,16 +45,16 @@ export function noteNeeds(self: WitnessState): void {
   const note = (need: Need | undefined): void => {
     if (need !== undefined) nearbyAt[need] = now;
   };
-  const noteEntry = ({ election: name, stake, isShard }: ListEntry): void =>
-    note(name.startsWith(JOB_PREFIX) ? undefined : needOf(stake, isShard === true));
+  // A peer does not show whether its task has returned, so the task counts as one that lasts.
+  const noteEntry = (entry: ListEntry): void => note(needOf(entry.election, entry.stake, true));
   seats.reviewedAt = now;
   for (const each of config.eligible ? participationsOf(self) : []) {
     const { own, shown, hasRoutes } = each.stakes;
-    note(needOf(own >= STAKE.task && !isLoop(shown) ? STAKE.task : shown, lasts(each)));
+    note(needOf(each.election, own >= STAKE.task && !isLoop(shown) ? STAKE.task : shown, isShard(each)));
     if (hasRoutes) note("routes");
   }
   for (const list of election.named.lists.values()) {
-    // A loop keeps the seats from any waiter, for longer than any other need that is noted now.
+    // A loop keeps the seats from any waiter, for as long as any other need that is noted now.
     if (nearbyAt.loop === now) return;
     const peer = membership.byBoot.get(list.boot);
     if (peer === undefined || !reachesPeer(self, peer)) continue;
@@ -62,15 +65,19 @@ export function noteNeeds(self: WitnessState): void {
 }
 
 function participationsOf({ election }: WitnessState): Participation[] {
-  return [election.default, ...election.named.participations.values()].filter((each) => !isLeadOptional(each));
+  return [election.default, ...election.named.participations.values()];
 }
 
-/** Whether the work goes on under every lead, although it shows only a task. */
-function lasts(participation: Participation): boolean {
-  return isNamedParticipation(participation) && (participation.isShard === true || participation.isJob === true);
+function isJob(election: ElectionName): boolean {
+  return election.startsWith(JOB_PREFIX);
 }
 
-function needOf(stake: Stake | undefined, isLasting: boolean): Need | undefined {
-  if (stake === STAKE.task) return isLasting ? "loop" : "task";
+function isShard(participation: Participation): boolean {
+  return isNamedParticipation(participation) && participation.isShard === true;
+}
+
+function needOf(election: ElectionName, stake: Stake | undefined, taskLasts: boolean): Need | undefined {
+  if (isJob(election)) return isLoop(stake) ? "routes" : undefined;
+  if (stake === STAKE.task) return taskLasts ? "loop" : "task";
   return stake === STAKE.routes ? "routes" : isLoop(stake) ? "loop" : undefined;
 }

@@ -5,7 +5,7 @@
  * had no leader for a while, its notices name it as the _waiter_. The voters then do one of three things:
  *
  * - If nobody within their reach has lately had work or routes, they append a set in which the waiter is the only voter.
- *   A task that has returned does not count against a loop.
+ *   A voter's own task does not count against a loop once it has returned.
  * - If they have only routes and the waiter has work, that work runs nowhere. They mark the notice as _refused_, and
  *   leave it for the waiter to read, so that both sides can warn. Then they remove it.
  * - Otherwise they remove it. The waiter stands by.

@@ -51,6 +51,8 @@ export interface GatedElection extends RoutingScope, Pick<Office, "token" | "rem
   leadingPeer(): LeaderInfo | null;
   /** Returns the token of the latest peer that has led without routes, unless it has shown some since. */
   routelessToken(): number | undefined;
+  /** In a test's virtual time, no news arrives while a request waits in real time. This lets one `interval` pass. */
+  letNewsArrive?(): Promise<void> | undefined;
 }
 
 /** A shard whose `start` has returned. */

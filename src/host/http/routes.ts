@@ -7,6 +7,7 @@
 
 import { type HandOverTimes, requestTimeOf } from "../../base/hand_over_times.ts";
 import type { Log } from "../../base/log/events.ts";
+import { sleep } from "../../base/waits.ts";
 import type { LeaderInfo, ResignReason } from "../../core/effect.ts";
 import type { FenceHolder, Identity } from "../work/holder.ts";
 import type { LeaseChecks } from "../work/lead_tasks.ts";
@@ -43,6 +44,8 @@ export interface RoutedMember extends LeaseChecks {
     isEligible(id: string): boolean;
   };
   readonly over: AbortSignal;
+  /** Only in tests: lets virtual time pass until the promise has settled. */
+  readonly watch?: (wait: Promise<void>) => Promise<void>;
   readonly log: Log;
 }
 
@@ -73,7 +76,7 @@ export class Routes {
   #createGate(): RequestGate {
     const { shard } = this;
     const handle = this.#handle;
-    const { identity, roster, over, log } = this.#member;
+    const { identity, roster, over, log, watch, clock, period } = this.#member;
     return new RequestGate({
       name: handle.election,
       shard,
@@ -94,6 +97,7 @@ export class Routes {
       isOver: () => over.aborted || handle.hasWithdrawn,
       leadingPeer: () => handle.hasWithdrawn ? null : roster.leadingPeer(handle.election),
       routelessToken: () => this.#routeless,
+      letNewsArrive: () => watch?.(sleep(period, over, clock)),
       isEligible: (id) => roster.isEligible(id),
     }, this.#member);
   }

@@ -11,7 +11,8 @@ import type { Effect } from "../../core/effect.ts";
 /** How the voters have answered that member. */
 export type SeatsNews = Extract<Effect, { kind: "seats" }>;
 
-const CURE = 'Give the members with routes another "cluster", while the workers keep theirs, and declare each job ' +
+const CURE =
+  'Give the members without that work another "cluster", while the workers keep theirs, and declare each job ' +
   `on one side only. ${ON_CHANGING.cluster}. Or let UDP pass between them, and if the workers do not serve the ` +
   "routes, give those an election of their own";
 
@@ -32,7 +33,7 @@ export function seatsLine({ outcome, waiter }: SeatsNews): Line {
         "warn",
         "configuration",
         `The work of the member at ${waiter} runs nowhere. That member cannot reach ` +
-        `the voters, which keep the lead for their routes, and have no work. ${CURE}`,
+        `the voters, which keep the lead for their routes or jobs, and have no other work. ${CURE}`,
         { waiter },
       ];
     case "refused":
@@ -40,7 +41,7 @@ export function seatsLine({ outcome, waiter }: SeatsNews): Line {
         "warn",
         "configuration",
         "This member's work runs nowhere. It cannot reach the voters, which keep the " +
-        `lead for their routes, and have no work. ${CURE}`,
+        `lead for their routes or jobs, and have no other work. ${CURE}`,
       ];
   }
 }

@@ -82,41 +82,57 @@ for (const size of [1, 3]) {
   });
 }
 
-Deno.test("with fencing, a job needs its lead, and so counts on both sides", async () => {
-  await using scene = await voters(1, nothing, { fencing: { mint: ({ term }) => term } });
+const FENCED = { fencing: { mint: ({ term }) => term } };
+
+Deno.test("with fencing, a job needs its lead: it gets the seats, and keeps them from a worker, which warns", async () => {
+  await using scene = await voters(1, nothing, FENCED);
   const { member } = outsider(scene, job);
   await scene.until(() => member.isLeader(), 20_000);
-  outsider(scene, loop);
+  const { warnings } = outsider(scene, loop);
   await assertStays(scene, 30_000);
+  assert(warnings.some((text) => text.includes("runs nowhere")));
 });
 
-for (const size of [1, 3]) {
-  Deno.test(`among ${size} voters, a task that has returned gives way to a loop, but not to a task`, async () => {
-    await using scene = await voters(size, nothing);
-    await scene.leader().lead(nothing);
-    const script = outsider(scene, STAKES["a task"]);
-    await assertStays(scene, 30_000);
-    await scene.close([script.member]);
-    const { member } = outsider(scene, loop);
-    await scene.until(() => member.isLeader(), 25_000);
-  });
-
-  Deno.test(`among ${size} voters, routes keep the seats beside a task that has returned`, async () => {
-    await using scene = await voters(size, nothing);
-    await scene.leader().lead(nothing);
-    leaderMiddleware(scene.leader());
+for (const [what, program] of Object.entries({ "a running task": STAKES["a task"], "a fenced job": job })) {
+  Deno.test(`${what} keeps the seats, also if its member cannot reach the store`, async () => {
+    await using scene = await voters(3, nothing, FENCED);
+    let hasStore = true;
+    const member = scene.start({ witness: scene.through(() => hasStore) });
+    program(member);
+    await scene.run(10_000);
+    hasStore = false;
     outsider(scene, loop);
     await assertStays(scene, 40_000);
   });
 }
 
-Deno.test("a waiter that closes gets no seats", async () => {
-  await using scene = await voters(1, nothing, { outage: 60_000 });
+Deno.test("a task that has returned gives way to a loop, but not to a task", async () => {
+  await using scene = await voters(1, nothing);
+  await scene.leader().lead(nothing);
+  const script = outsider(scene, STAKES["a task"]);
+  await assertStays(scene, 30_000);
+  await scene.close([script.member]);
   const { member } = outsider(scene, loop);
-  while ((await scene.record()).waiter === undefined) await scene.run(100);
-  await scene.close([member]);
-  await assertStays(scene, 60_000);
+  await scene.until(() => member.isLeader(), 25_000);
 });
+
+Deno.test("routes keep the seats beside a task that has returned", async () => {
+  await using scene = await voters(1, leaderMiddleware);
+  await scene.leader().lead(nothing);
+  outsider(scene, loop);
+  await assertStays(scene, 40_000);
+});
+
+for (const [size, age] of [[1, 0], [3, 150_000]]) {
+  Deno.test(`a waiter that closes gets no seats from ${size} voters`, async () => {
+    await using scene = await voters(size, nothing, age === 0 ? { outage: 60_000 } : {});
+    await scene.run(age);
+    const { member } = outsider(scene, loop);
+    while ((await scene.record()).waiter === undefined) await scene.run(100);
+    await scene.close([member]);
+    await assertStays(scene, 60_000);
+  });
+}
 
 Deno.test("a console that is not eligible gives the seats away, although it has imported the work", async () => {
   await using scene = fleet(NO_UDP);
