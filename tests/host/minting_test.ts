@@ -70,12 +70,12 @@ Deno.test("failures in a row double the deadline and the time aside, until a tok
   assertEquals(failures.map(({ aside }) => aside), [4000, 8000, 16_000, 30_000, 30_000, 4000]);
 });
 
-Deno.test("a failure makes a last resort for 30 s to 8 min, after which the usual deadline applies", async () => {
+Deno.test("a failure demotes for 30 s to 8 min, after which the usual deadline applies", async () => {
   const { clock, minting, run, request } = stage();
   for (const seconds of [30, 60, 120, 240, 480, 480]) {
     await request(1, refuse);
     const from = clock.now();
-    assertEquals(minting.failure, "refused");
+    assertEquals(minting.failure?.text, "refused");
     await run(1e6, () => minting.failure === undefined);
     assertEquals(clock.now() - from, seconds * 1000);
   }
