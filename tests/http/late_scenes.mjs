@@ -168,12 +168,12 @@ const SCENES = {
   },
 
   async "the manual's Hono middleware sends the 502, with its own headers"() {
-    const finish = new (async () => {}).constructor("c", "forward", readFileSync("hono_ending.txt", "utf8"));
+    const finish = new (async () => {}).constructor("c", "next", "forward", readFileSync("hono_ending.txt", "utf8"));
     for (const [isLate, expected] of [[false, [200, "max-age=600"]], [true, [502, undefined]]]) {
       const { shards, pause } = await owner(isLate);
       const app = new Hono().use(
         cors(),
-        (c, next) => finish(c, onOwner(shards, () => "a", () => next().then(() => c.res))),
+        (c, next) => finish(c, next, onOwner(shards, () => "a", () => next().then(() => c.res))),
       );
       app.post("/shop", (c) => pause().then(() => c.json("saved", 200, { "cache-control": "max-age=600" })));
       const { status, headers } = await ask(await serveFetch(app.fetch));

@@ -92,6 +92,8 @@ Deno.test("a claim that is stored after its member gave up on it costs no firing
 for (const options of [{ eligible: false }, { fencing: { mint: ({ term }) => Promise.resolve(term) } }]) {
   Deno.test(`a member that is cut off and has ${Object.keys(options)} waits for the job, and says so`, async () => {
     await using scene = await cluster(1, { loss: 1 });
+    // Without work, the voter would give way to a job that needs its lead.
+    void scene.members()[0].whileLeading(() => {});
     const call = watched(runOnce(scene.start(options), "migration", () => {}));
     await scene.run(70 * SECOND);
     assertEquals(call.state, "pending");
