@@ -74,8 +74,9 @@ function collect(pods: Pods, endpoint: Endpoint, port: number): void {
   }
 }
 
+/** An endpoint without a `targetRef` may be any pod. */
 function isSamePod(one: Endpoint, other: Endpoint): boolean {
-  return one.name === other.name && one.uid === other.uid;
+  return (["name", "uid"] as const).every((key) => one[key] === undefined || one[key] === (other[key] ?? one[key]));
 }
 
 /** Ranks the pods at one address: first one that is not terminating, and then one that is serving. */

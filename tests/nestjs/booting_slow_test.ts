@@ -121,15 +121,17 @@ Deno.test("a booting replica runs its migration without delay", async () => {
   assertEquals(cluster.starts, ["old", "new"]);
 });
 
-Deno.test("a standby that calls lead() in its boot gets the lead, and keeps it", async () => {
+Deno.test("a standby that calls lead() in its boot gets the lead, and keeps it while that runs", async () => {
   await using cluster = deployment();
   const old = await cluster.up("old");
-  const { member } = await cluster.boot("standby");
-  const elected = member.lead(({ token }) => token);
+  const { member, finish, started } = await cluster.boot("standby");
+  const elected = member.lead(({ token }) => started.then(() => token));
   await cluster.network.advance(1000);
   await old.resign({ to: "standby" });
   await cluster.network.advance(10_000);
-  assertEquals([member.token, cluster.starts], [await elected, ["old"]]);
+  const [token, starts] = [member.token, [...cluster.starts]];
+  finish();
+  assertEquals([token, starts], [await elected, ["old"]]);
 });
 
 const HAND_OVERS = {
@@ -142,19 +144,17 @@ for (const [cause, handOver] of Object.entries(HAND_OVERS)) {
   Deno.test(`a standby that waits in lead() leads after ${cause}, and through its boot`, async () => {
     await using cluster = deployment({ preempt: cause === "preempt" });
     await cluster.up("old");
-    await cluster.up("up");
     const { member, finish, started } = await cluster.boot("standby");
     const leader = cluster.members.find((each) => each.isLeader());
-    const elected = member.lead(() => {});
+    const elected = member.lead(() => started);
     await cluster.network.advance(5000);
     void handOver(leader);
     await cluster.network.advance(1000);
     assert(member.isLeader());
     const { token } = member;
-    await elected;
     await cluster.network.advance(30_000);
     finish();
-    await started;
+    await elected;
     await cluster.network.advance(1000);
     assertEquals([cluster.starts.at(-1), member.token], ["standby", token]);
   });
