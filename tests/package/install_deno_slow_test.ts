@@ -44,7 +44,9 @@ for (const hasManifest of [false, true]) {
     await project.assertWorks();
 
     await t.step("a start writes nothing, so replicas can start together and on a read-only file system", async () => {
-      const files = () => run("find node_modules deno.lock -printf '%p %C@\\n' | sort | cksum", project);
+      // The files are hard links into Deno's cache, so their time of change moves when another test links them too.
+      const list = "find node_modules deno.lock -type f -printf '%p %i %T@\\n' -o -printf '%p %C@\\n'";
+      const files = () => run(`${list} | sort | cksum`, project);
       const before = await files();
       await project.assertElects("run -A server.ts");
       assertEquals(await files(), before);
