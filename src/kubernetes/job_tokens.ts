@@ -7,7 +7,6 @@
  */
 
 import { PermissionError, WitnessError } from "../base/errors.ts";
-import { JOB_PREFIX } from "../core/message/job_prefix.ts";
 import type { ApiClient } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { formatJobToken, type JobToken, parseJobToken } from "./job_token_text.ts";
@@ -22,11 +21,6 @@ export interface JobEntry extends JobToken {
    * Stores the next token. Returns false, and stores nothing, if another member has minted since the entry was read.
    */
   replace(next: JobToken): Promise<boolean>;
-}
-
-/** Whether an election is a job's. */
-export function isJobElection(election: string | undefined): boolean {
-  return election?.startsWith(JOB_PREFIX) ?? false;
 }
 
 /**

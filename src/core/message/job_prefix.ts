@@ -6,3 +6,8 @@
 
 /** The prefix of the name of a job's election, which sets it apart from the application's own elections. */
 export const JOB_PREFIX = "job:";
+
+/** Whether this is the election of a job. The default election has no name. */
+export function isJobElection(election: string | undefined): boolean {
+  return election?.startsWith(JOB_PREFIX) ?? false;
+}

@@ -10,7 +10,7 @@
 import type { Participation } from "../election/participation.ts";
 import { mayLeadNamed, shownStake } from "../election/stakes.ts";
 import { isHolder, isNamedParticipation } from "../election/state.ts";
-import { JOB_PREFIX } from "../message/job_prefix.ts";
+import { isJobElection } from "../message/job_prefix.ts";
 import type { ElectionName, ListEntry } from "../message/message.ts";
 import { type Need, NEEDS } from "../message/record.ts";
 import { isLoop, STAKE, type Stake } from "../message/stake.ts";
@@ -19,7 +19,7 @@ import type { WitnessState } from "./state.ts";
 
 /** Whether this is the election of a job that also runs without its lead. */
 export function isLeadOptional({ election, stakes }: Participation): boolean {
-  return isJob(election) && !isLoop(stakes.shown);
+  return isJobElection(election) && !isLoop(stakes.shown);
 }
 
 /** Returns the highest need for which this member could lead now. */
@@ -33,7 +33,7 @@ export function readyNeed(self: WitnessState): Need | undefined {
 /** Whether a `lead` of this member waits or runs, and so yields to nobody. */
 export function hasOpenTask(self: WitnessState): boolean {
   return self.context.config.eligible &&
-    participationsOf(self).some(({ election, stakes }) => stakes.own > STAKE.task && !isJob(election));
+    participationsOf(self).some(({ election, stakes }) => stakes.own > STAKE.task && !isJobElection(election));
 }
 
 /**
@@ -68,16 +68,12 @@ function participationsOf({ election }: WitnessState): Participation[] {
   return [election.default, ...election.named.participations.values()];
 }
 
-function isJob(election: ElectionName): boolean {
-  return election.startsWith(JOB_PREFIX);
-}
-
 function isShard(participation: Participation): boolean {
   return isNamedParticipation(participation) && participation.isShard === true;
 }
 
 function needOf(election: ElectionName, stake: Stake | undefined, taskLasts: boolean): Need | undefined {
-  if (isJob(election)) return isLoop(stake) ? "routes" : undefined;
+  if (isJobElection(election)) return isLoop(stake) ? "routes" : undefined;
   if (stake === STAKE.task) return taskLasts ? "loop" : "task";
   return stake === STAKE.routes ? "routes" : isLoop(stake) ? "loop" : undefined;
 }

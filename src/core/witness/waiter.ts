@@ -10,7 +10,7 @@
  *   leave it for the waiter to read, so that both sides can warn. Then they remove it.
  * - Otherwise they remove it. The waiter stands by.
  *
- * Whoever holds the seats leads all elections, so a need (`needs.ts`) in any election keeps them. Moving them would only
+ * The voters' side leads all elections, so a need (`needs.ts`) in any election keeps them. Moving them would only
  * stop one service for another.
  *
  * @module

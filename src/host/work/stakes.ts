@@ -7,7 +7,7 @@
 import { STAKE, type Stake, type Stakes } from "../../core/message/stake.ts";
 import type { Calls } from "./calls.ts";
 
-/** What a member has in one election. */
+/** A member's work and routes in one election. */
 export interface Declared {
   readonly calls: Pick<Calls, "has" | "hasOpenLead">;
   /** Set if the stake does not follow from the calls, as for a command. */
