@@ -68,7 +68,7 @@ export interface Election {
   /**
    * Runs `work` each time this member becomes leader.
    *
-   * @param work Receives the fencing token and a signal that aborts when leadership is lost.
+   * @param work Receives the fencing token and a signal that aborts when leadership is lost. It may return its clean-up.
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
    * @returns A promise that resolves once `work` has finished, after `signal` has aborted or a close has begun. The
    *   close is still under way then, so await `close()` before you end your store's client or the process.

@@ -16,9 +16,12 @@ import { DEFAULTS } from "./limits.ts";
  */
 const TIMEOUTS_TO_LEAVE = { witness: 5, fixedVoters: 2 } as const;
 
+/** The share of `patience` that a shard's `stop` waits for its `start`. Both times then fit into Docker's 10 s. */
+const START_SHARE = 0.8;
+
 /** The two waits of a hand-over, in ms. */
 export interface HandOverTimes {
-  /** How long requests, a shard's `start` or a job's run may go on before the abort. */
+  /** How long requests or a job's run may go on before the abort. */
   readonly finishTime: number;
   /** How long the aborted work may take to end. */
   readonly patience: number;
@@ -53,6 +56,16 @@ export function longestHandOverOf({ finishTime, patience }: HandOverTimes, waits
   return (waitsTwice ? finishTime : 0) + patience;
 }
 
+/** Returns how long a shard's `stop` waits for a `start` whose signal has aborted, in ms. */
+export function startTimeOf({ patience }: HandOverTimes): number {
+  return START_SHARE * patience;
+}
+
+/** Returns the longest hand-over of a shard whose `start` is running, in ms. No requests run beside a `start`. */
+export function longestShardStopOf(times: HandOverTimes): number {
+  return startTimeOf(times) + times.patience;
+}
+
 /**
  * Returns how long a request waits for a leader by default, in ms. That outlasts both waits, because `patience` exceeds
  * `finishTime` by less than `holdMargin`. Under the defaults, it stays below the 10 s after which Bun drops a connection.
@@ -65,7 +78,13 @@ export function defaultHoldOf({ finishTime }: HandOverTimes, settle: number): nu
  * Returns the ms that a platform must allow between SIGTERM and SIGKILL. Without a job, the wait for requests has no
  * share of its own: it takes that of the last write, which is quick while the store answers.
  */
-export function timeToClose(options: HandOverOptions, setUp: keyof typeof TIMEOUTS_TO_LEAVE): number {
-  const handOver = longestHandOverOf(handOverTimesOf(options), options.jobPatience !== undefined);
+export function timeToClose(
+  options: HandOverOptions & { readonly hasShards?: boolean },
+  setUp: keyof typeof TIMEOUTS_TO_LEAVE,
+): number {
+  const handOver = Math.max(
+    longestHandOverOf(handOverTimesOf(options), options.jobPatience !== undefined),
+    options.hasShards ? longestShardStopOf(handOverTimesOf({ ...options, jobPatience: undefined })) : 0,
+  );
   return Math.ceil(handOver + TIMEOUTS_TO_LEAVE[setUp] * options.timeout);
 }

@@ -16,6 +16,7 @@ import type { Witness } from "../contracts/witness.ts";
 import { atExit, type Recording } from "./process/exit.ts";
 import type { CloseRequest } from "./life.ts";
 import type { LoopClient } from "./loop_client.ts";
+import { jobOf } from "./occupant.ts";
 import { warnOfProcessOne } from "./process/process_one.ts";
 import { closeOn, type Watch } from "./process/signals.ts";
 import { holdClosedErrors } from "./process/uncaught.ts";
@@ -46,8 +47,10 @@ export interface ClosableMember {
   end(how: CloseRequest): Promise<void>;
   /** Leaves the cluster at once, even if the application's work has not ended. */
   leave(): Promise<void>;
+  /** Hands over the work that the application has declared, if there is any. The member stays open, and votes. */
+  handOverWork(): void;
   isVoter(): boolean;
-  /** Whether the application has begun a drain, which closes the member after its last request. */
+  /** Whether the member has begun to give way. The application's drain closes it after its last request. */
   isDraining(): boolean;
   hasCloseBegun(): boolean;
   readonly log: Log;
@@ -79,7 +82,9 @@ function closeOnSignals(member: ClosableMember, { signals, yieldsSignals, witnes
   const watch = closeOn(signals, {
     onSignal: () => release ??= holdClosedErrors(member.hasCloseBegun),
     close(name, { isTaken, isInsistent }): void {
-      if (isTaken && (isYielding() || (member.isDraining() && !isInsistent))) return;
+      if (isTaken && member.isDraining() && (isYielding() || !isInsistent)) return;
+      // The program may still publish, so it closes the member itself. If it never does, SIGKILL would cut the work off.
+      if (isTaken && isYielding()) return name === REPLACED ? member.handOverWork() : undefined;
       if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
       // The work has ended, so only the peers or the store hold up the close. A second Ctrl-C stops waiting for them.
       if (isInsistent && member.over.aborted) watch.stop();
@@ -158,9 +163,10 @@ function beginRecording(member: ClosableMember, witness: Witness, onFailure: () 
   void member.end({ graceful: true });
   const handles = member.handles();
   for (const { view } of handles) view.silence(true);
-  const writes = handles.map(({ runs }) => runs?.lastWrite(witness));
+  const jobs = handles.flatMap((handle) => jobOf(handle) ?? []);
+  const writes = jobs.map((job) => job.lastWrite(witness));
   // Whether every running job has a last write. A job with a `store` of its own has none.
-  const coversRuns = handles.every(({ runs }, index) => writes[index] !== undefined || !runs?.isWorking());
+  const coversRuns = jobs.every((job, index) => writes[index] !== undefined || !job.isWorking());
   const mayLeave = new Latch();
   const mayExit = new Latch();
   const recorded = new Latch();

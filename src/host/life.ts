@@ -60,7 +60,7 @@ export interface CloseActions {
   onAborted(ended: Promise<void> | undefined): void;
   /** Has the loop leave the cluster. A later call that is not graceful ends its wait for the peers. */
   leave(isGraceful: boolean): Promise<void>;
-  /** Ends the leads, forgets the peers, and lets the callers of pending requests go on. */
+  /** Ends the leads, forgets the peers, lets the callers of pending requests go on, and awaits `resigned`'s handlers. */
   clear(): Promise<void>;
   /** Frees what the member holds in its process. A failure ends with this too. */
   release(): void;

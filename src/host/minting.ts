@@ -159,7 +159,8 @@ export class Minting {
     const { clock, timeout } = this.#minter;
     const startedAt = clock.now();
     try {
-      // The deadline is doubled only while this member is demoted, so the longer wait keeps no peer from its work or routes.
+      // The deadline is doubled only while this member is demoted, so the longer wait keeps no peer from its work or
+      // routes.
       const token = await this.#minter.mint({ ...this.#for, term, signal }, this.#failure ? this.#aside.failures : 0);
       if (signal.aborted) return;
       this.#term = undefined;

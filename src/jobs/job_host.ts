@@ -11,7 +11,7 @@ import type { ReportWorkError } from "../base/work_errors.ts";
 import type { Clock } from "../base/clock.ts";
 import { traitsOf } from "../contracts/store_traits.ts";
 import type { Settings } from "../ipc/settings.ts";
-import type { Runs } from "../host/election_handle.ts";
+import type { JobOccupant } from "../host/occupant.ts";
 import type { EventSink } from "../host/events/events.ts";
 import type { LocalMember } from "../host/local_member.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
@@ -97,7 +97,7 @@ export interface JobHost {
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;
   /** Makes the member a candidate in the election of a job. `target` receives the election's events. */
-  enter(election: string, runs: Runs, target: EventSink): NamedHandle;
+  enter(election: string, occupant: JobOccupant, target: EventSink): NamedHandle;
   /** Sends a value to the jobs of all live peers, at best effort. */
   publish(value: unknown): void;
   /** Sets the listener for the values that the jobs of peers publish from now on. */
@@ -155,9 +155,9 @@ function hostFor(member: LocalMember): JobHost {
     peersRecord: () => member.peersRecord(),
     isBesideListed: () => member.isBesideListed(),
     whyNobody: () => member.quorum().why,
-    enter(election, runs, target): NamedHandle {
+    enter(election, occupant, target): NamedHandle {
       member.checkMayEnter([election]);
-      return named.enter(election, { byWeight: false, rebalances: true, ...waits, runs, needsLead }, target);
+      return named.enter(election, { byWeight: false, rebalances: true, ...waits, occupant, needsLead }, target);
     },
     publish: (value) => member.publishOwn(JOB_CHANNEL, value),
     subscribe: (listener) => member.subscribeOwn(JOB_CHANNEL, listener),

@@ -86,8 +86,8 @@ export interface LeadingOptions extends Pick<WhileLeadingOptions, "backoff"> {
 
 /**
  * Calls a method each time that this member is elected, as `whileLeading` does. Its work must stop when the signal in
- * its context aborts. Invalid options fail the bootstrap with a `TypeError` or a `RangeError`. So does a class that
- * two modules list under the same token.
+ * its context aborts, or it must return its clean-up. Invalid options fail the bootstrap with a `TypeError` or a
+ * `RangeError`. So does a class that two modules list under the same token.
  *
  * @param options The election, and how long the member stays out of it after the method throws, in ms.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.

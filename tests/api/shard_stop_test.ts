@@ -48,7 +48,7 @@ function databaseOn(network) {
 }
 
 /** Three members with six shards, each with one unsaved write. `own` returns handlers that replace the manual's. */
-async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = true, seed = 1 } = {}) {
+async function stage(own = (_) => ({}), { size = 3, owners = size, options = {}, hasWitness = true, seed = 1 } = {}) {
   const network = memoryNetwork({ seed, delay: [1, 3] });
   const database = databaseOn(network);
   const { session, fenced, save, linkOf } = database;
@@ -87,7 +87,7 @@ async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = t
   const join = (n) =>
     network.join({ cluster: "app", source: `10.0.0.${n + 1}:7000`, witness: linkOf(n), outage: 15_000, ...all });
   scene.members = hasWitness ? Array.from({ length: size }, (_, n) => join(n)) : network.cluster(size, all);
-  scene.spreads = scene.members.map((member) => member.spread(NAMES, handlers));
+  scene.spreads = scene.members.slice(0, owners).map((member) => member.spread(NAMES, handlers));
   scene.addMember = () => join(size).spread(NAMES, handlers);
   await network.advance(30_000);
   for (const shard of serving.values()) dirty.add(shard);
@@ -111,7 +111,7 @@ async function drain(scene, ms) {
   return { names, took };
 }
 
-for (const [size, ms] of [[1, 20_000], [2, 20_000], [3, 300_000], [10, 20_000]]) {
+for (const [size, ms] of [[1, 20_000], [2, 20_000], [3, 300_000], [10, 20_000], [12, 20_000]]) {
   Deno.test(`${size} members save once after an outage of ${ms / 1000} s, before anybody loads`, async () => {
     await using scene = await stage(undefined, { size });
     await scene.outage(ms);
@@ -120,6 +120,18 @@ for (const [size, ms] of [[1, 20_000], [2, 20_000], [3, 300_000], [10, 20_000]])
     assertEquals(scene.recoveries().length, Math.min(size, NAMES.length));
   });
 }
+
+Deno.test("among 30 members, a slow save after an outage comes before any load, also where most have no shards", async () => {
+  const slowly = ({ network, connect, save }) => ({
+    stop: (shard) => connect().then(() => network.sleep(3000)).then(() => save(shard)),
+  });
+  for (const owners of [3, 30]) {
+    await using scene = await stage(slowly, { size: 30, owners });
+    await scene.outage(20_000);
+    await scene.network.advance(8000);
+    assertEquals([scene.found(), scene.losses()], [all(1), []], `${owners} owners`);
+  }
+});
 
 Deno.test("a member that has started in the outage takes no shard from an owner that it has yet to meet", async () => {
   for (let seed = 1; seed <= 6; seed++) {

@@ -47,8 +47,8 @@ async function exitInRun({ isAnswered, lastWrite }) {
     Atomics.wait = (cells, index, value, ms) => cells[index] !== value ? "not-equal" : (now += ms, "timed-out");
     const nothing = () => {};
     const post = ({ mayLeave }) => ${isAnswered} && new Latch(mayLeave).open();
-    const runs = { isWorking: () => true, lastWrite: () => (${JSON.stringify(lastWrite)}) };
-    const run = { abort: nothing, view: { silence: nothing }, runs };
+    const occupant = { kind: "job", isWorking: () => true, lastWrite: () => (${JSON.stringify(lastWrite)}) };
+    const run = { abort: nothing, view: { silence: nothing }, occupant };
     closeWithProcess({
       loop: { hasWitnessThread: true, post, finishMessages: nothing, flush: nothing, settle: nothing },
       over: new AbortController().signal,

@@ -27,6 +27,8 @@ class ScriptedLead {
     }, {
       over: this.over.signal,
       clock,
+      timers: clock,
+      followListeners: () => {},
       period: 5,
       timeout: 15,
       onError: () => {},

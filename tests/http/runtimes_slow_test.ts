@@ -40,4 +40,13 @@ Deno.test("requests pass through a follower, and a late response is withheld", a
       }
     });
   }
+  await t.step("a Bun that prints a response in another way", async () => {
+    const patch = `const { inspect } = Bun;
+      Bun.inspect = (...given) => inspect(...given).replace("ReadableStream {", "body: ReadableStream {");
+      await import("./late_scenes.mjs");`;
+    project.write("other_format.mjs", patch);
+    await project.reset();
+    const [code] = await once(project.start([...COMMANDS.Bun, "other_format.mjs"]), "close");
+    assertEquals(code, 0, project.output);
+  });
 });

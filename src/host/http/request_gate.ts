@@ -70,7 +70,7 @@ export interface GatedShard {
   readonly started: StartedShard | undefined;
   /** Whether the latest call is running, and its signal has not aborted. */
   readonly isStarting: boolean;
-  /** Whether to warn of a slow request now. One fault can make the requests of all shards slow. */
+  /** Whether to warn of a slow request now. */
   mayWarn(): boolean;
 }
 

@@ -11,7 +11,8 @@ import { sleep } from "../../base/waits.ts";
 import type { LeaderInfo, ResignReason } from "../../core/effect.ts";
 import type { FenceHolder, Identity } from "../work/holder.ts";
 import type { LeaseChecks } from "../work/lead_tasks.ts";
-import { type GatedShard, RequestGate } from "./request_gate.ts";
+import { type Occupant, shardOf } from "../occupant.ts";
+import { RequestGate } from "./request_gate.ts";
 import { MAY_OVERLAP, type Unfinished } from "../work/running_work.ts";
 import type { Work } from "../work/work.ts";
 
@@ -25,6 +26,7 @@ const SHARD_REMEDY = "Keep a shard's requests short. In them, await no hand-over
 /** What the routes need of their election's handle. */
 export interface RoutedHandle {
   readonly election: string | undefined;
+  readonly occupant: Occupant | undefined;
   readonly times: HandOverTimes;
   readonly settle: number;
   readonly token: number | null;
@@ -51,8 +53,6 @@ export interface RoutedMember extends LeaseChecks {
 
 /** The HTTP requests of one election. */
 export class Routes {
-  /** Set by a shard's runner, before the gate is created. */
-  shard: GatedShard | undefined;
   readonly #hasService: boolean;
   readonly #handle: RoutedHandle;
   readonly #member: RoutedMember;
@@ -74,8 +74,8 @@ export class Routes {
   }
 
   #createGate(): RequestGate {
-    const { shard } = this;
     const handle = this.#handle;
+    const shard = shardOf(handle);
     const { identity, roster, over, log, watch, clock, period } = this.#member;
     return new RequestGate({
       name: handle.election,
@@ -140,14 +140,11 @@ export class Routes {
   }
 
   #warnOfSlowRequest(ms: number): void {
-    if (ms === 0 || this.shard?.mayWarn() === false) return;
-    const consequence = this.shard !== undefined
-      ? OUTLASTS_STOP
-      : this.#handle.work.maySave
-      ? OUTLASTS_WORK
-      : MAY_OVERLAP;
+    const shard = shardOf(this.#handle);
+    if (ms === 0 || shard?.mayWarn() === false) return;
+    const consequence = shard !== undefined ? OUTLASTS_STOP : this.#handle.work.maySave ? OUTLASTS_WORK : MAY_OVERLAP;
     const text = `A request is still running ${ms} ms after the hand-over began, and ${consequence}`;
-    const remedy = this.shard === undefined ? LEADER_REMEDY : SHARD_REMEDY;
+    const remedy = shard === undefined ? LEADER_REMEDY : SHARD_REMEDY;
     this.#member.log("warn", "work-stuck", `${text}. ${remedy}`);
   }
 

@@ -1,32 +1,65 @@
 /**
  * Lets a hand-over wait for the promises of the application's abort listeners, which an `EventTarget` would drop.
  *
+ * A listener that is added after the abort is _late_, and is called too. Work adds its listener once it has opened
+ * something, such as a connection, and the lead can end during any `await` before that.
+ *
  * @module
  */
 
-/** Calls a listener, and keeps track of its promise. */
-type Follow = (listener: () => unknown) => unknown;
+/** Calls the listeners of one signal, and keeps track of their promises. */
+export interface Follower {
+  follow(listener: () => unknown): unknown;
+  /** Must not call the listener at once, because the code that adds it may yet remove it. */
+  followLate(listener: () => unknown): void;
+}
 
-const followers = new WeakMap<AbortSignal, Follow>();
+type Listener = EventListenerOrEventListenerObject;
+
+const followers = new WeakMap<AbortSignal, Follower>();
 /** Each listener has one wrapper, so that the signal still ignores a duplicate, and can remove it. */
 const wrappers = new WeakMap<object, EventListener>();
+/** The late listeners that have been neither called nor removed. */
+const lateListeners = new WeakMap<AbortSignal, Set<unknown>>();
+/** The functions that the abort has called. None is called twice, even if the work adds it again, or returns it too. */
+const called = new WeakMap<AbortSignal, WeakSet<object>>();
 /** What the application has assigned to `onabort`. */
 const handlers = new WeakMap<AbortSignal, unknown>();
 
-/** Passes the calls of all listeners that this signal gets from now on through `follow`. */
-export function followListeners(signal: AbortSignal, follow: Follow): void {
-  followers.set(Object.defineProperties(signal, WRAPPING), follow);
+/** Passes the calls of all listeners that this signal gets from now on through `follower`. */
+export function followListeners(signal: AbortSignal, follower: Follower): void {
+  followers.set(Object.defineProperties(signal, WRAPPING), follower);
+}
+
+/** Notes that this signal's abort calls a function. Returns false if it has done so before. */
+export function isFirstCall(signal: AbortSignal, listener: object): boolean {
+  const known = called.getOrInsertComputed(signal, () => new WeakSet());
+  if (known.has(listener)) return false;
+  known.add(listener);
+  return true;
+}
+
+function call(signal: AbortSignal, listener: Listener, event: Event): unknown {
+  if (signal.aborted && event.type === "abort" && !isFirstCall(signal, listener)) return undefined;
+  return typeof listener === "function" ? listener.call(signal, event) : listener.handleEvent(event);
+}
+
+/** `until` is the listener's option `signal`, whose abort removes it. */
+function addLate(signal: AbortSignal, listener: Listener, until?: AbortSignal): void {
+  if (Object(listener) !== listener) return;
+  const due = lateListeners.getOrInsertComputed(signal, () => new Set()).add(listener);
+  const source = { value: signal };
+  const event = Object.defineProperties(new Event("abort"), { target: source, currentTarget: source });
+  followers.get(signal)!.followLate(() => due.delete(listener) && !until?.aborted && call(signal, listener, event));
 }
 
 /** Anything but a listener is returned as it is, for the signal to refuse or ignore. */
-function wrapperOf(listener: EventListenerOrEventListenerObject): EventListenerOrEventListenerObject {
+function wrapperOf(listener: Listener): Listener {
   if (Object(listener) !== listener) return listener;
   const known = wrappers.get(listener);
   if (known !== undefined) return known;
   function wrapper(this: AbortSignal, event: Event): unknown {
-    return followers.get(this)!(() =>
-      typeof listener === "function" ? listener.call(this, event) : listener.handleEvent(event)
-    );
+    return followers.get(this)!.follow(() => call(this, listener, event));
   }
   // For the option `signal` of a listener, the runtime itself passes the wrapper to `removeEventListener`.
   wrappers.set(listener, wrapper).set(wrapper, wrapper);
@@ -38,6 +71,10 @@ function wrapping(method: "addEventListener" | "removeEventListener"): PropertyD
     configurable: true,
     writable: true,
     value(this: AbortSignal, type: string, listener: EventListener, ...options: unknown[]): void {
+      if (this.aborted && type === "abort") {
+        if (method === "addEventListener") return addLate(this, listener, Object(options[0]).signal);
+        lateListeners.get(this)?.delete(listener);
+      }
       Object.getPrototypeOf(this)[method].call(this, type, wrapperOf(listener), ...options);
     },
   };
@@ -52,10 +89,12 @@ const WRAPPING: PropertyDescriptorMap = {
       return handlers.get(this) ?? null;
     },
     set(this: AbortSignal, handler: EventListener): void {
+      lateListeners.get(this)?.delete(handlers.get(this));
       handlers.set(this, handler);
+      if (this.aborted && typeof handler === "function") return addLate(this, handler);
       // Some runtimes add the handler through `addEventListener`, which must not follow its promise a second time.
-      const call = (event: Event): void => void (wrapperOf(handler) as EventListener).call(this, event);
-      Reflect.set(Object.getPrototypeOf(this), "onabort", typeof handler === "function" ? call : null, this);
+      const direct = (event: Event): void => void (wrapperOf(handler) as EventListener).call(this, event);
+      Reflect.set(Object.getPrototypeOf(this), "onabort", typeof handler === "function" ? direct : null, this);
     },
   },
 };

@@ -106,7 +106,7 @@ export interface FenceHolder {
   idleLimit?: { readonly ms: number; readonly since: number };
   /** Set by the last call of `fence()` that failed to lock the row. */
   failedFence?: FailedFence;
-  /** Set for a shard, whose `stop` may be called again. See `src/api/shard_stop.ts`. */
+  /** Set for a shard that has a `stop`, which may be called again. See `src/api/stop_fence.ts`. */
   watcher?: FenceWatcher;
   /** Set for the work of `whileLeading`. */
   loop?: Loop;

@@ -1,6 +1,6 @@
 /** The order, the reason and the limits of the abort. `work_table_slow_test.ts` holds the rule itself. */
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, fail } from "@std/assert";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { collecting } from "../../../support/harness/logged.ts";
@@ -44,14 +44,17 @@ for (const kind of KINDS) {
     }
   });
 
-  Deno.test(`a clean-up that the work of a ${kind} election returns gets one warning`, async () => {
-    const cleanUps = [() => {}, { [Symbol.dispose]() {} }, { [Symbol.asyncDispose]() {} }];
-    for (const result of [...cleanUps, null, 5, {}]) {
+  Deno.test(`a disposable that the work of a ${kind} election returns is left alone, with one warning`, async () => {
+    const disposables = [{ [Symbol.dispose]: fail }, { [Symbol.asyncDispose]: fail }];
+    for (const result of [...disposables, () => {}, new DisposableStack(), null, 5, {}]) {
       const warnings = [];
       await using fake = fakeWith(warnings);
       serve(kind, fake, () => Promise.resolve(result));
       for (const act of ["elect", "lose", "elect"]) await fake[act](scopeOf(kind));
-      assertEquals(warnings.map((text) => text.includes("nothing calls it")), cleanUps.includes(result) ? [true] : []);
+      assertEquals(
+        warnings.map((text) => text.includes("nothing disposes of it")),
+        disposables.includes(result) ? [true] : [],
+      );
     }
   });
 }

@@ -31,7 +31,7 @@ function connect() {
   socket.write(democracy.id);
   return { end: () => (appendFileSync("steps", "end "), void socket.end()) };
 }
-${await docBlock("js", "// Set-up with a listener")}
+${await docBlock("js", "// A set-up that returns its clean-up")}
 for await (const method of createInterface({ input: process.stdin })) await democracy[method]();
 `;
 

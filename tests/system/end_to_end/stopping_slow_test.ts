@@ -207,6 +207,23 @@ Deno.test("with the listener of signals.md, member.mjs ends with the server of d
   }
 });
 
+Deno.test("under deno serve, a fixed voter without a listener ends its work on SIGTERM, and stays open", async () => {
+  const text = `import { setTimeout as sleep } from "node:timers/promises";
+    import { Democracy } from "@polis/democracy";
+    const democracy = new Democracy({ source: Deno.args[0], peers: [Deno.args[0]], timeout: 60_000, quarantine: "until-idle" });
+    democracy.whileLeading(() => (console.log("works"), () => sleep(300).then(() => console.log("saved"))));
+    democracy.on("resigned", () => {
+      console.log("is ready:", democracy.isReady());
+      void democracy.close();
+    });\n`;
+  await using program = saved("voter.mjs", text + HANDLER);
+  const child = program.start(DENO_SERVE, ...await freeAddresses(1));
+  await printed(child, /^works$/mu);
+  assertEquals(await answerOf(child), "ok");
+  await assertEnds(child, "SIGTERM");
+  assertEquals(child.stdout, "works\nsaved\nis ready: true\n");
+});
+
 Deno.test("the README's service hears of each leader, and hands over and ends on SIGTERM and Ctrl-C", async () => {
   await using program = saved("server.ts", await service());
   const children = [program.start(DENO), program.start(DENO)];

@@ -70,8 +70,9 @@ class Run {
 
   constructor(execution: Execution) {
     this.#execution = execution;
-    const { checked } = execution;
-    if (checked !== undefined) checked.drain = () => this.#guarded?.terminate();
+    const { checked, timing } = execution;
+    // The member renews its lease until the command has ended. If that fails, the guard stops the command in time.
+    if (checked !== undefined) checked.drain = () => this.#guarded?.terminate(timing.patience);
   }
 
   async untilOver(): Promise<number> {

@@ -30,6 +30,13 @@ for (const [name, [cause, code]] of Object.entries(CAUSES)) {
   });
 }
 
+test("after a failed check, the command gets patience, and not only its grace period", async () => {
+  await using trial = new Trial(CLEANS_UP, 0, ENDLESS);
+  await trial.logs("on");
+  void trial.checked.drain();
+  await trial.finishesWith(LOST, "on TERM");
+});
+
 /** Lets the command clean up after `first` has stopped it and the lease has changed to `remaining`. */
 const andThen = (first, remaining) => async (trial) => {
   first(trial);

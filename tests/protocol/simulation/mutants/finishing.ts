@@ -29,10 +29,18 @@ const OUTAGE_BUGS: Readonly<Record<string, Change>> = {
     without: ["endOutage"],
   },
   "a voter elects a newcomer beside a finishing member": { of: "objectsTo", instead: "() => false" },
-  "a stop is repeated without the fence": { ...STOP, of: "Stop.#mayRepeat", without: ["#usesFence"] },
+  "a finishing member loses touch with the voters of a large cluster": {
+    of: "isFinishingShard",
+    instead: "() => false",
+  },
+  "a stop is repeated without the fence": { ...STOP, of: "Stop.#mayRepeat", without: ["isUsed"] },
   "a stop is repeated without its lease": { ...STOP, of: "Stop.#mayRepeat", swap: ["this.#isLeased", "true"] },
-  "a stop is repeated after it got past the fence": { ...STOP, of: "Stop.onRow", without: ["#repeatsLeft"] },
-  "a failed stop writes beside its repeat": { ...STOP, of: "Stop.onRow", swap: ["WRITES_TWICE", "undefined"] },
+  "a stop is repeated after it got past the fence": {
+    ...STOP,
+    of: "StopFence.onRow",
+    swap: ['"reached"', '"unsaved"'],
+  },
+  "a failed stop writes beside its repeat": { ...STOP, of: "StopFence.onRow", swap: ["WRITES_TWICE", "undefined"] },
 };
 
 function foundBy(byTests: string, bugs: Readonly<Record<string, Change>>): Mutant[] {
