@@ -25,7 +25,6 @@ async function loadedBy(entry: string): Promise<string[]> {
 Deno.test("the application's thread loads no loop, and only single helpers of the core and the wire", async () => {
   assertEquals((await loadedBy("mod.ts")).filter((name) => /^(core\/|wire\/|worker\/|node:|npm:)/.test(name)), [
     "core/membership/swim.ts",
-    "core/message/job_prefix.ts",
     "core/message/metadata.ts",
     "core/message/size.ts",
     "core/message/stake.ts",

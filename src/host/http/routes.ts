@@ -11,8 +11,7 @@ import { sleep } from "../../base/waits.ts";
 import type { LeaderInfo, ResignReason } from "../../core/effect.ts";
 import type { FenceHolder, Identity } from "../work/holder.ts";
 import type { LeaseChecks } from "../work/lead_tasks.ts";
-import { type Occupant, shardOf } from "../occupant.ts";
-import { RequestGate } from "./request_gate.ts";
+import { type GatedShard, RequestGate } from "./request_gate.ts";
 import { MAY_OVERLAP, type Unfinished } from "../work/running_work.ts";
 import type { Work } from "../work/work.ts";
 
@@ -26,7 +25,6 @@ const SHARD_REMEDY = "Keep a shard's requests short. In them, await no hand-over
 /** What the routes need of their election's handle. */
 export interface RoutedHandle {
   readonly election: string | undefined;
-  readonly occupant: Occupant | undefined;
   readonly times: HandOverTimes;
   readonly settle: number;
   readonly token: number | null;
@@ -54,12 +52,14 @@ export interface RoutedMember extends LeaseChecks {
 /** The HTTP requests of one election. */
 export class Routes {
   readonly #hasService: boolean;
+  readonly #shard: GatedShard | undefined;
   readonly #handle: RoutedHandle;
   readonly #member: RoutedMember;
   #gate: RequestGate | undefined;
   #routeless: number | undefined;
 
-  constructor(handle: RoutedHandle, member: RoutedMember, hasService: boolean) {
+  constructor(handle: RoutedHandle, member: RoutedMember, hasService: boolean, shard: GatedShard | undefined) {
+    this.#shard = shard;
     this.#hasService = hasService;
     this.#handle = handle;
     this.#member = member;
@@ -75,7 +75,7 @@ export class Routes {
 
   #createGate(): RequestGate {
     const handle = this.#handle;
-    const shard = shardOf(handle);
+    const shard = this.#shard;
     const { identity, roster, over, log, watch, clock, period } = this.#member;
     return new RequestGate({
       name: handle.election,
@@ -140,7 +140,7 @@ export class Routes {
   }
 
   #warnOfSlowRequest(ms: number): void {
-    const shard = shardOf(this.#handle);
+    const shard = this.#shard;
     if (ms === 0 || shard?.mayWarn() === false) return;
     const consequence = shard !== undefined ? OUTLASTS_STOP : this.#handle.work.maySave ? OUTLASTS_WORK : MAY_OVERLAP;
     const text = `A request is still running ${ms} ms after the hand-over began, and ${consequence}`;
