@@ -74,7 +74,7 @@ for (const [name, declare] of Object.entries(FAILING)) {
   });
 }
 
-Deno.test("a start that fails while a move waits for it is reported", async () => {
+Deno.test("a start that fails after a move has aborted it is not reported", async () => {
   await using cluster = trio();
   const { network, members: [member] } = cluster;
   let hasBegun = false;
@@ -87,7 +87,7 @@ Deno.test("a start that fails while a move waits for it is reported", async () =
   await network.until(() => hasBegun);
   void shards.update([]);
   await network.advance(5000);
-  assertEquals([cluster.reported, cluster.reported.length], [cluster.thrown, 1]);
+  assertEquals([cluster.reported, cluster.thrown.length], [[], 1]);
 });
 
 Deno.test("a run that reaches its time limit is reported, even if it hangs", async () => {
