@@ -84,6 +84,17 @@ for (const [kind, declare] of Object.entries(DECLARES)) {
   });
 }
 
+Deno.test("a listener that ran during the connect is called again if the work then returns it", async () => {
+  await using scene = await stage(async ({ signal, sleep, close, log }) => {
+    signal.addEventListener("abort", close);
+    await sleep(1000);
+    log.push("open");
+    return close;
+  });
+  await scene.end();
+  assertEquals(scene.log, ["closed", "open", "closed", "released"]);
+});
+
 const LEFT_ALONE = {
   "lead()": (member, work) => void member.lead(work),
   "a job": (member, work) => void runOnce(member, "job", work),

@@ -39,6 +39,11 @@ export function isFirstCall(signal: AbortSignal, listener: object): boolean {
   return true;
 }
 
+/** Lets the abort call a function once more. */
+export function forgetCall(signal: AbortSignal, listener: object): void {
+  called.get(signal)?.delete(listener);
+}
+
 function call(signal: AbortSignal, listener: Listener, event: Event): unknown {
   if (signal.aborted && event.type === "abort" && !isFirstCall(signal, listener)) return undefined;
   return typeof listener === "function" ? listener.call(signal, event) : listener.handleEvent(event);

@@ -67,6 +67,8 @@ export class GuardedCommand {
   #started = false;
   /** Whether the guard has seen all of the command's processes end, which spares a second search. */
   #isDrained = false;
+  /** Whether `terminate` has been called. */
+  #isTerminating = false;
   /** The latest signal that has asked `exec` to stop, and when it came, by `performance.now()`. */
   #request: { readonly name: NodeJS.Signals; readonly at: number } | undefined;
   /** When the member first killed the group, by `Date.now()`, which the guard shares. */
@@ -125,9 +127,11 @@ export class GuardedCommand {
    */
   signal(name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void {
     if (!ends) return this.#forward(name, false);
+    // The command may be cleaning up after a failed check, and many programs give that up at a second signal.
+    const isUnderWay = name === "SIGTERM" && this.#request === undefined && this.#isTerminating;
     this.#request = { name, at: performance.now() };
     this.#cancelStart();
-    if (this.#tree !== undefined) this.#stops.add(name);
+    if (this.#tree !== undefined && !isUnderWay) this.#stops.add(name);
   }
 
   /** The guard sends every signal but SIGKILL, because it must know which processes have been asked to stop. */
@@ -145,6 +149,7 @@ export class GuardedCommand {
 
   /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after `grace` ms. */
   terminate(grace: number = this.#grace): Promise<Outcome> {
+    this.#isTerminating = true;
     this.#cancelStart();
     if (this.#result === undefined && !this.#justGot("SIGTERM")) this.#stops.add("SIGTERM");
     // A request to stop is normally held back until it is known whether the command already has it. The grace period

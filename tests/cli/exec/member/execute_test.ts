@@ -37,6 +37,16 @@ test("after a failed check, the command gets patience, and not only its grace pe
   await trial.finishesWith(LOST, "on TERM");
 });
 
+test("a SIGTERM after a failed check does not reach the command as a second one", async () => {
+  await using trial = new Trial(CLEANS_UP);
+  await trial.logs("on");
+  void trial.checked.drain();
+  await trial.logs("on TERM");
+  trial.signals.receive("SIGTERM");
+  await sleep(500);
+  await trial.finishesWith(0, "on TERM");
+});
+
 /** Lets the command clean up after `first` has stopped it and the lease has changed to `remaining`. */
 const andThen = (first, remaining) => async (trial) => {
   first(trial);

@@ -29,10 +29,6 @@ const OUTAGE_BUGS: Readonly<Record<string, Change>> = {
     without: ["endOutage"],
   },
   "a voter elects a newcomer beside a finishing member": { of: "objectsTo", instead: "() => false" },
-  "a finishing member loses touch with the voters of a large cluster": {
-    of: "isFinishingShard",
-    instead: "() => false",
-  },
   "a stop is repeated without the fence": { ...STOP, of: "Stop.#mayRepeat", without: ["isUsed"] },
   "a stop is repeated without its lease": { ...STOP, of: "Stop.#mayRepeat", swap: ["this.#isLeased", "true"] },
   "a stop is repeated after it got past the fence": {
@@ -50,4 +46,10 @@ function foundBy(byTests: string, bugs: Readonly<Record<string, Change>>): Mutan
 export const FINISHING: readonly Mutant[] = [
   ...foundBy("tests/core/finishing_test.ts", BUGS),
   ...foundBy("tests/api/shard_stop_test.ts", OUTAGE_BUGS),
+  ...foundBy("tests/api/large_outage_slow_test.ts", {
+    "a finishing member loses touch with the voters of a large cluster": {
+      of: "isFinishingShard",
+      instead: "() => false",
+    },
+  }),
 ];
