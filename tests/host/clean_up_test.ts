@@ -1,4 +1,4 @@
-/** What the work opens is closed: by a clean-up that it returns, or by a listener that comes late. In virtual time. */
+/** A returned clean-up or a late listener closes what the work has opened. In virtual time. */
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOnce } from "../../src/jobs/mod.ts";

@@ -201,7 +201,9 @@ for (const [name, respond] of Object.entries(RESPONSES)) {
   };
 }
 
-for (const [name, scene] of Object.entries(SCENES)) {
+const chosen = Object.entries(SCENES).filter(([name]) => name.includes(process.argv[2] ?? ""));
+assert.notEqual(chosen.length, 0);
+for (const [name, scene] of chosen) {
   await Promise.race([scene(), sleep(60_000).then(() => assert.fail("It hangs"))]).catch((error) => {
     console.log(`FAILED ${name}: ${error.stack}`);
     process.exitCode = 1;

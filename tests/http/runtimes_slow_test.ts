@@ -40,13 +40,13 @@ Deno.test("requests pass through a follower, and a late response is withheld", a
       }
     });
   }
-  await t.step("a Bun that prints a response in another way", async () => {
+  await t.step("a Bun that prints a response in another way still has its streams followed", async () => {
     const patch = `const { inspect } = Bun;
       Bun.inspect = (...given) => inspect(...given).replace("ReadableStream {", "body: ReadableStream {");
       await import("./late_scenes.mjs");`;
     project.write("other_format.mjs", patch);
     await project.reset();
-    const [code] = await once(project.start([...COMMANDS.Bun, "other_format.mjs"]), "close");
+    const [code] = await once(project.start([...COMMANDS.Bun, "other_format.mjs", "streamed Response"]), "close");
     assertEquals(code, 0, project.output);
   });
 });
