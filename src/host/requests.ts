@@ -13,6 +13,8 @@ const MAX_LAST_TURNS = 8;
 export class Requests<Answer> {
   readonly #pending = new Map<number, (answer: Answer) => void>();
   #last = 0;
+  /** Set during `finishAfter`. */
+  #onOpen: (() => void) | undefined;
 
   /** The number of pending requests. */
   get size(): number {
@@ -25,6 +27,7 @@ export class Requests<Answer> {
     return new Promise((resolve) => {
       this.#pending.set(request, resolve);
       post(request);
+      this.#onOpen?.();
     });
   }
 
@@ -46,5 +49,15 @@ export class Requests<Answer> {
       this.end(answer);
       await turn();
     }
+  }
+
+  /** Like `finish`, but goes on answering until `ended` has resolved, because that may await a request. */
+  async finishAfter(ended: Promise<unknown>, answer: Answer): Promise<void> {
+    // Not at once, or a loop of requests would keep the timer that limits `ended` from running.
+    this.#onOpen = () => void turn().then(() => this.end(answer));
+    this.end(answer);
+    await ended;
+    this.#onOpen = undefined;
+    await this.finish(answer);
   }
 }

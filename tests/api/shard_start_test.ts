@@ -106,6 +106,18 @@ Deno.test("a start that removes its own shard does not wait for itself", async (
   assertEquals(scene.log, ["abort 100", "open 100", "stop 100"]);
 });
 
+for (const [patience, stop] of [[undefined, 4100], [10_000, 8100]]) {
+  Deno.test(`with a patience of ${patience}, a start that awaits the member's close goes on after its stop`, async () => {
+    const handlers = (network) => ({
+      start: ({ name }) => network.sleep(100).then(() => name === "a" && scene.member.close()),
+      stop: () => network.sleep(3000),
+    });
+    await using scene = await starting(0, { patience }, handlers);
+    await scene.network.advance(20_000);
+    assertEquals(scene.log, ["abort 100", `stop ${stop}`, `open ${stop + 3000}`]);
+  });
+}
+
 Deno.test("in a fake, stop follows start too", async () => {
   await using fake = new FakeDemocracy({ patience: 600_000 });
   const log = [];

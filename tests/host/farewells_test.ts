@@ -83,6 +83,14 @@ for (const begin of ["close", "resign"]) {
   });
 }
 
+Deno.test("a handler that awaits an update after the member has left holds up no close", async () => {
+  await using scene = await stage();
+  const { network, leader } = scene;
+  leader.on("resigned", () => network.sleep(300).then(() => leader.update({ metadata: { role: "follower" } })));
+  assertLess(await scene.close(), 1000);
+  assertEquals(scene.warnings, []);
+});
+
 Deno.test("a rejection during the close is logged, and the other handlers are still awaited", async () => {
   await using scene = await stage();
   scene.leader.on("resigned", () => Promise.reject(new Error("broken"))).on("resigned", () => scene.network.sleep(300));

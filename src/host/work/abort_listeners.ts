@@ -21,7 +21,7 @@ const followers = new WeakMap<AbortSignal, Follower>();
 const wrappers = new WeakMap<object, EventListener>();
 /** The late listeners that have been neither called nor removed. */
 const lateListeners = new WeakMap<AbortSignal, Set<unknown>>();
-/** The functions that the abort has called. None is called twice, even if the work adds it again, or returns it too. */
+/** The functions that the abort has called. None is called twice as a listener, even if the work adds it again. */
 const called = new WeakMap<AbortSignal, WeakSet<object>>();
 /** What the application has assigned to `onabort`. */
 const handlers = new WeakMap<AbortSignal, unknown>();
