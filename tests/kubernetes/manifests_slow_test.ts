@@ -178,7 +178,8 @@ Deno.test("rollout delay grows with discovery latency, and the grace period with
   assert(await settling({ workload: "deployment" }) > 0);
   const grace = async (values: Values): Promise<number> =>
     workloadOf(await objectsOf(values)).spec.template.spec.terminationGracePeriodSeconds;
-  assertEquals([await grace({}), await grace({ timeout: 60_000 })], [36, 390]);
+  // With the long timeout, a shard's start and stop take longer than a job's run.
+  assertEquals([await grace({}), await grace({ timeout: 60_000 })], [36, 413]);
 });
 
 Deno.test("the sidecar is the member, and starts before the application and stops after it", async () => {

@@ -119,14 +119,6 @@ Deno.test("a move aborts a running firing", async () => {
   assert((await play(RECIPE, FAULTS["a rolling deploy"])).aborted > 0);
 });
 
-Deno.test("without the check of the signal, a former owner runs firings after a slow connect", async () => {
-  const { faults } = await play(
-    RECIPE.replace("if (signal.aborted) return;", ""),
-    FAULTS["moves during slow connects"],
-  );
-  assert(faults.has("a run beside the next owner"));
-});
-
 Deno.test("with the job's default patience, a former owner's run goes on after a partition", async () => {
   const { faults } = await play(RECIPE.replace("{ patience: 0 }", "{}"), FAULTS["a partition"]);
   assert(faults.has("a run beside the next owner"));

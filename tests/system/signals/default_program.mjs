@@ -29,6 +29,10 @@ await new Promise((begun) =>
   })
 );
 
+function closeSoonAfter(state) {
+  process.on("SIGTERM", () => sleep(200).then(() => (say(state()), democracy.close())));
+}
+
 const HABITS = {
   "has no listener"() {},
   "waits in lead()": waitForLead,
@@ -43,11 +47,10 @@ const HABITS = {
     await drain(democracy, server, { delay: 1000 });
     process.exit();
   },
-  "goes on in a listener"() {
-    process.on(
-      "SIGTERM",
-      () => sleep(200).then(() => (say(democracy.isLeader() ? "leads" : "has closed"), democracy.close())),
-    );
+  "goes on in a listener": () => closeSoonAfter(() => democracy.isReady() ? "is open" : "has closed"),
+  "has routes, and goes on in a listener"() {
+    onLeader(democracy, () => new Response());
+    closeSoonAfter(() => democracy.isLeader() ? "leads" : "has closed");
   },
   async "retries lead() at once"() {
     for (;;) await waitForLead().catch(() => {});
