@@ -12,7 +12,7 @@ import type { GatedShard } from "./http/request_gate.ts";
 import type { Unfinished } from "./work/running_work.ts";
 
 interface Hooks {
-  /** Called when the loop wants to move the lead to this member. Returns whether the occupant will ask for that later. */
+  /** Called when the loop wants to move the lead to the peer `to`. Returns whether the occupant asks for that later. */
   putsOffMove?(to: string): boolean;
   /** Called when a hand-over begins. Returns what may go on before the time of the aborted work begins. */
   onHandOver(reason: ResignReason): Unfinished | undefined;

@@ -43,7 +43,7 @@ export class Farewells {
    * The recent farewells, until the close begins. A drain or a `resign()` ends the lead just before the close. Nothing
    * follows their promises yet, because a rejection would then no longer end the process.
    */
-  #recent: Farewell[] | undefined = [];
+  #recent: Set<Farewell> | undefined = new Set();
   /** The waits of the close. */
   readonly #waits: Promise<void>[] = [];
 
@@ -60,8 +60,14 @@ export class Farewells {
     if (typeof result.then !== "function") return;
     const now = this.#clock.now();
     const farewell = { result, excused, until: now + patience, log };
-    if (this.#recent === undefined) this.#await(farewell, () => patience > 0 && log("warn", "work-stuck", GOES_ON));
-    else this.#recent = [...this.#recent.filter(({ until }) => until > now), farewell];
+    const recent = this.#recent;
+    if (recent === undefined) return this.#await(farewell, () => patience > 0 && log("warn", "work-stuck", GOES_ON));
+    // Only the oldest are looked at, because thousands of elections can end together.
+    for (const oldest of recent) {
+      if (oldest.until > now) break;
+      recent.delete(oldest);
+    }
+    recent.add(farewell);
   }
 
   /** Stops waiting for the handler that the calling code belongs to, which would otherwise wait for itself. */

@@ -7,6 +7,8 @@
  * @module
  */
 
+import { callListener, type Listener, listenerWrappers } from "../../base/listener_wrappers.ts";
+
 /** Calls the listeners of one signal, and keeps track of their promises. */
 export interface Follower {
   follow(listener: () => unknown): unknown;
@@ -14,11 +16,10 @@ export interface Follower {
   followLate(listener: () => unknown): void;
 }
 
-type Listener = EventListenerOrEventListenerObject;
-
 const followers = new WeakMap<AbortSignal, Follower>();
-/** Each listener has one wrapper, so that the signal still ignores a duplicate, and can remove it. */
-const wrappers = new WeakMap<object, EventListener>();
+const wrapperOf = listenerWrappers((signal: AbortSignal, listener, event) =>
+  followers.get(signal)!.follow(() => call(signal, listener, event))
+);
 /** The late listeners that have been neither called nor removed. */
 const lateListeners = new WeakMap<AbortSignal, Set<unknown>>();
 /** The functions that the abort has called. None is called twice as a listener, even if the work adds it again. */
@@ -46,7 +47,7 @@ export function forgetCall(signal: AbortSignal, listener: object): void {
 
 function call(signal: AbortSignal, listener: Listener, event: Event): unknown {
   if (signal.aborted && event.type === "abort" && !isFirstCall(signal, listener)) return undefined;
-  return typeof listener === "function" ? listener.call(signal, event) : listener.handleEvent(event);
+  return callListener(signal, listener, event);
 }
 
 /** `until` is the listener's option `signal`, whose abort removes it. */
@@ -56,19 +57,6 @@ function addLate(signal: AbortSignal, listener: Listener, until?: AbortSignal): 
   const source = { value: signal };
   const event = Object.defineProperties(new Event("abort"), { target: source, currentTarget: source });
   followers.get(signal)!.followLate(() => due.delete(listener) && !until?.aborted && call(signal, listener, event));
-}
-
-/** Anything but a listener is returned as it is, for the signal to refuse or ignore. */
-function wrapperOf(listener: Listener): Listener {
-  if (Object(listener) !== listener) return listener;
-  const known = wrappers.get(listener);
-  if (known !== undefined) return known;
-  function wrapper(this: AbortSignal, event: Event): unknown {
-    return followers.get(this)!.follow(() => call(this, listener, event));
-  }
-  // For the option `signal` of a listener, the runtime itself passes the wrapper to `removeEventListener`.
-  wrappers.set(listener, wrapper).set(wrapper, wrapper);
-  return wrapper;
 }
 
 function wrapping(method: "addEventListener" | "removeEventListener"): PropertyDescriptor {
@@ -98,7 +86,7 @@ const WRAPPING: PropertyDescriptorMap = {
       handlers.set(this, handler);
       if (this.aborted && typeof handler === "function") return addLate(this, handler);
       // Some runtimes add the handler through `addEventListener`, which must not follow its promise a second time.
-      const direct = (event: Event): void => void (wrapperOf(handler) as EventListener).call(this, event);
+      const direct = (event: Event): void => void wrapperOf(handler).call(this, event);
       Reflect.set(Object.getPrototypeOf(this), "onabort", typeof handler === "function" ? direct : null, this);
     },
   },
