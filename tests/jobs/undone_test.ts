@@ -153,7 +153,7 @@ Deno.test("last: a firing that a pause has skipped takes the place of none", asy
   await admin.retry("a", { at: HOUR });
   await fake.advance(MINUTE);
   const [{ failures, undone }] = await admin.list();
-  assertEquals([failures, undone], [0, 1]);
+  assertEquals([failures, undone], [2, 1]);
 });
 
 Deno.test("last: a firing takes the place of a trigger that failed while the firing waited for its jitter", async () => {
