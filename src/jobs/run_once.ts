@@ -37,7 +37,7 @@ export interface RunOnceOptions extends JobOptions {
  * @param work The work. Its result is ignored.
  * @param options Where the record is kept, and how long the work may delay a close.
  * @returns A promise that resolves once the success is recorded. It rejects with a `JobError` after the last attempt,
- * or if the job cannot be recorded.
+ * or if the job cannot be recorded for good, as in a Redis that evicts any key.
  * @throws {TypeError | RangeError} If an argument is invalid, there is no store, the member has no `cluster`, or a
  * schedule has the name.
  * @throws {WitnessError} If the store is that of `local()` on a hosting platform, without `directory`.
