@@ -67,7 +67,7 @@ export function receive(self: MemberState, packet: Packet): void {
 }
 
 /** Returns when this member sent the ping that an ack answers. Call it before `take`, which forgets that ping. */
-function sendTimeOf({ membership }: MemberState, { nonce, status }: Ack): Instant | undefined {
+export function sendTimeOf({ membership }: MemberState, { nonce, status }: Ack): Instant | undefined {
   const ping = membership.peers.get(status.address)?.pings.find(nonce);
   return ping && { now: ping.sentAt, wall: ping.wall };
 }

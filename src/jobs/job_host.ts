@@ -53,6 +53,8 @@ export interface JobHost {
   readonly clock: Clock;
   /** The default store for job records. */
   readonly store: Witness | undefined;
+  /** Whether a store is the member's witness, which another thread can reach while this one is blocked. */
+  isWitness(store: Witness): boolean;
   /** What the calls to a store need of this member, such as its timeout and where warnings go. */
   readonly user: StoreUser;
   /** Whether the cluster has the default name, which another service may have too. Never true in a test. */
@@ -142,6 +144,7 @@ function hostFor(member: LocalMember): JobHost {
     hasRecordLeases,
     clock: loop.clock,
     store: store && (platform?.standIn?.(store) ?? store),
+    isWitness: (given) => given === witness,
     user: loop.user,
     over,
     onWork: platform?.onWork,

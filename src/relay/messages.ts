@@ -18,6 +18,7 @@ export type ThreadRequest =
   | { readonly type: "join"; readonly cluster: string; readonly timeout: number; readonly need: "lasting" | "passing" }
   | { readonly type: "leave" }
   | { readonly type: "exit"; readonly writes: readonly LastWrite[] }
+  | { readonly type: "renew"; readonly writes: readonly LastWrite[] }
   | ThreadCall;
 
 /**

@@ -79,7 +79,7 @@ export class WitnessRelay {
   }
 
   /**
-   * Makes the last writes of an exiting process, and then passes on the record's text like `peek`. It passes undefined
+   * Makes the writes of an exiting or blocked application, and then passes on the record's text like `peek`. It passes undefined
    * if the store has refused a write.
    */
   finish(writes: readonly LastWrite[], answer: (text: string | undefined) => void): void {

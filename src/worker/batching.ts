@@ -14,7 +14,7 @@ import type { CommandBatch, ElectionCommand, LoopCommand, LoopReport } from "../
 
 type Handler = (command: LoopCommand | CommandBatch) => void;
 
-/** Wraps the worker's port. Commands and reports keep their order, and no report waits longer than the current task. */
+/** Wraps the worker's port. Commands about elections and reports keep their order, and no report waits longer than the current task. */
 export function batching(port: Port<LoopReport, LoopCommand>): Port<LoopReport, LoopCommand | CommandBatch> {
   const waiting: LoopReport[] = [];
   const flush = (): void => {
@@ -41,6 +41,8 @@ function inBatches(handler: Handler): (command: LoopCommand) => void {
     if (waiting.length > 0) builtin("node:timers").setImmediate(next);
   };
   return (command) => {
+    // A run's hold depends on no other command, and would split the batches around it.
+    if (command.type === "run") return handler(command);
     const last = waiting.at(-1);
     if (!isBatchable(command)) {
       if (last === undefined) handler(command);

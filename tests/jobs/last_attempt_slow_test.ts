@@ -11,7 +11,7 @@ for (const [kind, declare] of Object.entries(DECLARE)) {
     assertEquals(runs, ["lost", "lost", "succeeded"]);
     assertMatch(
       warnings.find((text) => /is aborted/u.test(text)),
-      /"stallTimeout" for a block.*"timeout" for a pause/u,
+      /"timeLimit" for a block.*"timeout" for a pause/u,
     );
   });
 }

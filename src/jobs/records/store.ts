@@ -13,6 +13,7 @@ import type { Priority } from "../../contracts/store_calls.ts";
 import { Recent } from "../../base/recent.ts";
 import type { JobHost } from "../job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
+import type { LeaseRenewal } from "../../ipc/run_hold.ts";
 import { keepingCancel, withCancel } from "./cancel.ts";
 import type { Caller, StoreClient } from "./client.ts";
 import { lastFiring, retriableIn } from "./firing.ts";
@@ -175,6 +176,20 @@ export class RecordStore {
     const swaps = [...new Set([...own, ...marked])]
       .map((expected) => ({ expected, next: formatJob(keepingCancel(parseJob(expected, this.#key), record)) }));
     return swaps.length === 0 ? undefined : { key: this.#key, swaps };
+  }
+
+  /**
+   * Returns how the witness's thread can renew the lease in `record`, which this member has written or is about to
+   * write. Returns undefined if that thread does not serve this store.
+   */
+  renewalOf(record: JobRecord): Omit<LeaseRenewal, "period"> | undefined {
+    if (!this.#host.isWitness(this.#client.witness)) return undefined;
+    const text = formatJob(record);
+    // Quotes within a string are escaped, so no error's message can match.
+    const [, before, after] = /^(.*"lease":\{[^}]*"renewals":)\d+(.*)$/su.exec(text)!;
+    const known = this.known!.text;
+    const isOwn = known !== undefined && known !== text && showsRunOf(this.known!.record, record);
+    return { key: this.#key, expected: isOwn ? [known, text] : [text], parts: [before!, after!] };
   }
 
   async #put(base: Version, next: string, caller: Caller): Promise<Version> {

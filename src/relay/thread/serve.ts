@@ -68,6 +68,8 @@ export function serveWitness<Store>(
       member!.left.abort();
     } else if (request.type === "exit") {
       member!.relay.finish(request.writes, (record) => port.post({ type: "exit", guest, record }));
+    } else if (request.type === "renew") {
+      member!.relay.finish(request.writes, () => {});
     } else {
       const reply: Reply = (found) => port.post({ type: "answer", guest, call: request, ...found });
       const error = request.destination === undefined ? undefined : await checkDestination(witness, member!, request);

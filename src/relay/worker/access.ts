@@ -120,6 +120,12 @@ export class ThreadAccess {
     this.#port!.post({ type: "exit", writes });
   }
 
+  /** Joins the thread and gives it the renewals of blocked runs. They get no answer. */
+  renew(writes: readonly LastWrite[]): void {
+    this.need();
+    if (this.takesCalls) this.#port!.post({ type: "renew", writes });
+  }
+
   close(): void {
     this.#leave("closed");
   }

@@ -164,16 +164,3 @@ Deno.test("a block does not count against the time in which a watch of Kubernete
   assertEquals((await first).value, { type: "BOOKMARK" });
   await events.return();
 });
-
-Deno.test("a job's last attempt outlasts a block that has cost it an earlier attempt", async () => {
-  await using scene = stage();
-  const member = scene.join("billing", scene.witness(), { timeout: 4000, stallTimeout: 4000 });
-  await until("it leads", () => member.isLeader(), 60_000);
-  const hadLease = [];
-  await runOnce(member, "migration", ({ attempt, remaining }) => {
-    if (attempt === 1) throw new Error("The first attempt fails");
-    block(6000);
-    hadLease.push(remaining() > 0);
-  });
-  assertEquals(hadLease, [false, true]);
-});

@@ -24,8 +24,7 @@ const OUTAGE_BUGS: Readonly<Record<string, Change>> = {
   },
   "a member that was replaced repeats a stop": { of: "endOutage", swap: ["inTouch", "true"] },
   "a member waits for the witness beside another lineage": {
-    of: "hear",
-    in: "witness/exchange",
+    of: "hearLineage",
     without: ["endOutage"],
   },
   "a voter elects a newcomer beside a finishing member": { of: "objectsTo", instead: "() => false" },

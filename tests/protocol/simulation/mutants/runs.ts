@@ -132,7 +132,7 @@ export const RUNS: readonly Mutant[] = [
   },
   {
     bug: "a run goes on without a lease",
-    changes: [{ of: "RunLease.review", without: ["expire"] }],
+    changes: [{ of: "RunLease.review", without: ["#lapse"] }],
     byTests: "tests/jobs/run_lease_test.ts",
   },
   {

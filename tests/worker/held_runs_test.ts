@@ -1,0 +1,69 @@
+/** What the worker keeps up for the runs of a blocked application thread. */
+
+import { assertEquals } from "@std/assert";
+import { Stamp } from "../../src/ipc/stamp.ts";
+import { ClockOffset } from "../../src/worker/clock_offset.ts";
+import { StallWatch } from "../../src/worker/stall_watch.ts";
+
+const [SECOND, MINUTE] = [1000, 60_000];
+const RENEWAL = { key: "job", expected: ["claim"], parts: ["<", ">"], period: 3 * SECOND };
+
+function watch() {
+  let now = 0;
+  const [stamp, writes] = [new Stamp(), []];
+  const clock = { now: () => now, wall: () => 1e12 + now };
+  const stalls = new StallWatch(stamp, new ClockOffset(0, 0), clock, 10 * SECOND, (each) => writes.push(...each));
+  /** Returns each change of the stall, with its time in seconds. */
+  const pass = (ms, isBlocked) => {
+    const changes = [];
+    for (const end = now + ms; now < end;) {
+      now += SECOND;
+      if (!isBlocked) stamp.write(now);
+      const stall = stalls.look();
+      if (stall !== undefined) changes.push([now / SECOND, stall.keep]);
+    }
+    return changes;
+  };
+  return {
+    writes,
+    hold: (election, hold) => stalls.runs.note({ election, hold }),
+    run: (ms) => pass(ms, false),
+    block: (ms) => pass(ms, true),
+  };
+}
+
+Deno.test("a run keeps its lead until its time limit, which counts from its start, or else for a block of 15 minutes", () => {
+  const { hold, run, block } = watch();
+  for (const [election, timeLeft] of [["free"], ["short", 105 * SECOND], ["long", 30 * MINUTE], ["over"]]) {
+    hold(election, { timeLeft });
+  }
+  hold("over", undefined);
+  assertEquals(run(100 * SECOND), []);
+  assertEquals(block(40 * MINUTE), [[111, ["free", "long"]], [1001, ["long"]], [1801, []]]);
+  assertEquals(run(SECOND), [[2501, undefined]]);
+});
+
+Deno.test("a lease in the record is renewed only during a block, each time with a new text, and as long as the lead", () => {
+  const { hold, run, block, writes } = watch();
+  hold("job", { timeLeft: MINUTE, renewal: RENEWAL });
+  run(30 * SECOND);
+  assertEquals(writes, []);
+  block(6 * SECOND);
+  const [first, second] = ["<1000000033000>", "<1000000036000>"];
+  assertEquals(writes.map(({ swaps }) => swaps), [
+    [{ expected: "claim", next: first }],
+    [{ expected: first, next: second }, { expected: "claim", next: second }],
+  ]);
+  block(5 * MINUTE);
+  assertEquals([writes.length, writes.at(-1).swaps.length], [10, 5]);
+});
+
+Deno.test("the worker's last text is still expected if the thread blocks again before its own write is through", () => {
+  const { hold, run, block, writes } = watch();
+  hold("job", { renewal: RENEWAL });
+  block(3 * SECOND);
+  run(SECOND);
+  hold("job", { renewal: { ...RENEWAL, expected: ["claim", "sent"] } });
+  block(3 * SECOND);
+  assertEquals(writes[1].swaps.map(({ expected }) => expected), [writes[0].swaps[0].next, "claim", "sent"]);
+});
