@@ -6,6 +6,7 @@
 
 import { walkPlanOf } from "../support/simulate/explore/walk_plan.ts";
 import { reportFleet } from "../support/simulate/fleet/report.ts";
+import { hasCopies } from "../support/simulate/copies/run_copy_seed.ts";
 import { hasJobs, jobPlanOf } from "../support/simulate/jobs/plan.ts";
 import { simulateScale } from "../support/simulate/scale/scale.ts";
 import { planOf } from "../support/simulate/faults/seed_plan.ts";
@@ -73,7 +74,7 @@ export function parseArguments(args: readonly string[]): Options {
   if (help) return options;
   if (ui && seed === undefined) throw given.error(`"--ui" shows one seed, and needs "--seed"`);
   if (ui && explore) throw given.error(`"--ui" cannot be combined with "--explore"`);
-  if (ui && hasJobs(seed!)) throw given.error(`"--ui" cannot show a seed with jobs`);
+  if (ui && hasJobs(seed!)) throw given.error(`"--ui" cannot show a seed with jobs or copies`);
   if (fleet && (explore || seed !== undefined || workers > 1 || seeds === 0)) {
     throw given.error(`"--fleet" takes only "--from", and "--seeds" of at least 1`);
   }
@@ -93,6 +94,7 @@ async function show(seed: number, port: number): Promise<boolean> {
 }
 
 function printPlan(seed: number, explore: boolean): void {
+  if (!explore && hasCopies(seed)) return;
   if (!explore && hasJobs(seed)) {
     const settings = Object.entries(jobPlanOf(seed)).map(([name, value]) => `${name} ${value}`);
     return console.log(settings.join(", "));

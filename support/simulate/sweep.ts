@@ -5,6 +5,7 @@
  */
 
 import * as realCore from "../../src/core/step.ts";
+import { hasCopies, runCopySeed } from "./copies/run_copy_seed.ts";
 import { runWalk } from "./explore/run_walk.ts";
 import { hasJobs } from "./jobs/plan.ts";
 import { runJobSeed } from "./jobs/run_job_seed.ts";
@@ -56,6 +57,7 @@ export function include(totals: Totals, outcome: Outcome): void {
 
 /** Runs the walk or the seed with this number, of whatever kind it is. */
 export async function outcomeOf(seed: number, explore: boolean, spectator?: Spectator): Promise<Outcome> {
+  if (!explore && hasCopies(seed)) return await runCopySeed(seed, spectator);
   if (!explore && hasJobs(seed)) return await runJobSeed(seed, spectator);
   return (explore ? runWalk : runSeed)(realCore, seed, carryOf(seed), spectator);
 }

@@ -27,15 +27,17 @@ function starting({ network }, store, early) {
 
 for (const [how, early] of Object.entries(STARTS)) {
   for (const patient of [false, true]) {
-    Deno.test(`a replica stays unready and runs no job if its wrong store ${how}, patient ${patient}`, async () => {
+    Deno.test(`a replica fails, and has run no job, if its empty store ${how}, patient ${patient}`, async () => {
       await using scene = await cluster(2, { ...LISTED, outage: 15 * SECOND });
       const member = scene.start({ witness: starting(scene, scene.network.witness(), early), patient });
-      let runs = 0;
+      let [runs, failure] = [0, undefined];
+      member.on("error", (error) => failure = error);
       watched(runOnce(member, "migration", () => runs++));
-      schedule(member, "report", EVERY_SECOND, () => runs++);
+      schedule(member, "report", EVERY_SECOND, () => runs++, { onError() {} });
       const end = watched(scene.network.sleep(30 * SECOND));
       await scene.until(() => member.isReady() || end.state !== "pending");
-      assertEquals([member.isReady(), runs, said(scene, WAITS).length], [false, 0, 1]);
+      assertEquals([member.isReady(), runs], [false, 0]);
+      assertMatch(failure.message, /writes to another store/u);
     });
   }
 
@@ -62,6 +64,8 @@ Deno.test("a replica that starts during an outage of the store is ready after 10
 Deno.test("a schedule fires without a leader once the peers with another record are gone", async () => {
   await using scene = await cluster(2, LISTED);
   const peers = scene.members();
+  // They can prove nothing, so the replica does not fail.
+  scene.witness.set({ away: true });
   const member = scene.start({ witness: scene.network.witness(), patient: true });
   let runs = 0;
   schedule(member, "report", EVERY_SECOND, () => runs++);

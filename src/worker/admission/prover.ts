@@ -21,7 +21,7 @@ import { TroubleLog } from "../../base/log/trouble.ts";
  * limited number of nonces, so those of later newcomers displace it.
  */
 const NONCE_SERVES = 10;
-/** A warning is logged once this many writes of a nonce have failed in a row. */
+/** A warning is logged once this many writes of a nonce have failed in a row, unless the member has joined. */
 const FAILED_NONCES = 3;
 /** A write that has no answer after this many multiples of the member's `timeout` may be repeated. */
 const WRITE_TIMEOUTS = 4;
@@ -109,7 +109,7 @@ export class Prover {
       this.#nonce = nonce;
       this.#servesUntil = now + NONCE_SERVES * timeout;
       this.#trouble.recover(now, "This member has written its nonce, and can join its peers");
-    } else if (this.#failures >= FAILED_NONCES) {
+    } else if (this.#failures >= FAILED_NONCES && !this.#link.member.witness!.hasQuorum) {
       const text = `This member cannot join its peers before it has written a nonce to the witness: ${error}`;
       this.#trouble.fail(now, { text, fields: { reason: error } });
     }

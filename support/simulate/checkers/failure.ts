@@ -56,6 +56,8 @@ export type Check =
   | "silence"
   /** A steady run takes more than two writes. */
   | "cost"
+  /** A member on a copy of the store is not refused, or one on the original is. */
+  | "copy"
   | "throws"
   | "busy"
   | "wire";

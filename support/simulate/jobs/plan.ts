@@ -53,7 +53,7 @@ export interface JobPlan {
   readonly commandPace: number;
 }
 
-/** Whether a seed of the sweep has jobs. */
+/** Whether a seed of the sweep has jobs, unless it has copies. */
 export function hasJobs(seed: number): boolean {
   return seed >= FIRST_SEED_WITH_JOBS;
 }

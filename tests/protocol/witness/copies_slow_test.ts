@@ -182,7 +182,7 @@ Deno.test("twenty newcomers at once are admitted within half a second, by a stor
   await scene.until(() => fresh.every((member) => Object.keys(member.nodes()).length > 1), TIMEOUT / 2);
 });
 
-Deno.test("members with a list of peers write no nonce", async () => {
+Deno.test("members with a list of peers that start together write no nonce", async () => {
   await using scene = await settled(3);
   for (const key of KEYS.slice(1)) assertEquals(await scene.operate((witness) => witness.read(key)), undefined);
 });

@@ -1,0 +1,61 @@
+/** A member with `peers` whose store is not theirs. The simulator's seeds with copies have the faults. */
+
+import { assert, assertEquals, assertInstanceOf, assertLess, assertMatch } from "@std/assert";
+import { WitnessError } from "../../../src/base/errors.ts";
+import { quiet } from "../../../support/harness/members.ts";
+import { CLUSTER, settled, TIMEOUT } from "./fleet.ts";
+
+const secret = "the same secret in both environments";
+
+async function copyOf(scene) {
+  const copy = scene.network.witness();
+  await copy.swap(CLUSTER, undefined, await scene.operate((witness) => witness.read(CLUSTER)));
+  return copy;
+}
+
+/** Starts a member outside the fleet. */
+function stage(scene, witness, peers) {
+  const options = { cluster: CLUSTER, source: "10.9.0.1:7000", logger: quiet, secret };
+  const member = scene.network.join({ ...options, witness, peers });
+  return member.on("error", (error) => member.failure = error);
+}
+
+Deno.test("staging with production's peers fails at once, and joins once it has their store, as the error says", async () => {
+  await using scene = await settled(3, { secret });
+  const [peers, { token }, start] = [scene.members().map(({ source }) => source), scene.leader(), scene.network.now];
+  const staging = stage(scene, await copyOf(scene), peers);
+  await scene.until(() => staging.failure);
+  assertInstanceOf(staging.failure, WitnessError);
+  assertLess(scene.network.now - start, TIMEOUT);
+  assertMatch(staging.failure.message, /the peer 10\.0\.0\.\d:7000 writes to another store.*"witness" of that peer/u);
+  assertEquals([scene.leader().token, Object.keys(scene.leader().nodes()).length, scene.warnings], [token, 3, []]);
+  const cured = stage(scene, scene.witness, peers);
+  await scene.network.until(() => cured.leader());
+});
+
+Deno.test("staging that lists only itself fails too, also where later processes have the voters' addresses", async () => {
+  await using scene = await settled(3, { secret });
+  const copy = await copyOf(scene);
+  for (const old of scene.members()) {
+    await scene.close([old]);
+    scene.start({ source: old.source });
+    await scene.run(3 * TIMEOUT);
+  }
+  const staging = stage(scene, copy, ["10.9.0.1:7000"]);
+  await scene.run(TIMEOUT);
+  assertInstanceOf(staging.failure, WitnessError);
+});
+
+Deno.test("peers that cannot write a nonce let a newcomer join at once, and do not warn that they cannot join", async () => {
+  await using scene = await settled(1, { secret, outage: 60 * TIMEOUT });
+  const { swap } = scene.witness;
+  scene.witness.swap = (key, ...rest) =>
+    key !== CLUSTER ? Promise.reject(new Error("denied")) : swap.call(scene.witness, key, ...rest);
+  for (let round = 0; round < 4; round++) {
+    const member = scene.start();
+    await scene.run(TIMEOUT / 2);
+    assert(member.leader() !== null);
+    await scene.run(2 * TIMEOUT);
+  }
+  assertEquals(scene.warnings, []);
+});
