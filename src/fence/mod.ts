@@ -28,4 +28,4 @@
 
 export type { RunStatement } from "./adapters.ts";
 export { FencedError } from "./errors.ts";
-export { type Fence, fence, type FenceOptions } from "./fence.ts";
+export { type Fence, fence, type FenceOptions, type FenceWithoutName } from "./fence.ts";

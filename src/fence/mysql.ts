@@ -131,12 +131,16 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
     return Number(stored);
   }
   return {
-    progress: Buffer.from(progress, "hex").toString(),
-    async write(next): Promise<boolean> {
+    progress: textOf(progress),
+    async swap(expected, next): Promise<string | undefined> {
       // The count is checked after the read, so that it sees the COMMIT of a caller that has not awaited `save`.
-      if ((await read()).length === 0 || await transactionCount(tx) !== count) return false;
-      await tx.run(`UPDATE democracy_fence SET progress = UNHEX(?) WHERE ${isOurs}`, [hexOf(next), ...ours]);
-      return true;
+      if ((await read()).length === 0 || await transactionCount(tx) !== count) return undefined;
+      await tx.run(
+        `UPDATE democracy_fence SET progress = UNHEX(?) WHERE ${isOurs} AND progress = UNHEX(?)`,
+        [hexOf(next), ...ours, hexOf(expected)],
+      );
+      const [found] = await read();
+      return found && textOf(found);
     },
   };
 }
@@ -155,4 +159,8 @@ async function transactionCount(tx: Transaction): Promise<string> {
  */
 function hexOf(text: string): string {
   return Buffer.from(text).toString("hex");
+}
+
+function textOf(hex: string): string {
+  return Buffer.from(hex, "hex").toString();
 }

@@ -23,6 +23,7 @@ import {
   timeoutOf,
   TRY_LOCK,
 } from "./postgres_locks.ts";
+import { formatSaved } from "./progress.ts";
 import { type FenceTable, type HeldRow, IDLE_TIMEOUT, type RowValues, type Transaction } from "./row.ts";
 import type { Waiter } from "./waiter.ts";
 
@@ -52,10 +53,12 @@ const TAKE_SQL = `${UPSERT_SQL}
 
 // Saves the progress by an upsert. An UPDATE would read the table, and at SERIALIZABLE that makes the transactions of
 // different jobs conflict. The statement also detects a rollback to a savepoint from before the fence: the row then has
-// another `tx`, or is gone and is inserted again without progress. Either way the result is not "true".
-const SAVE_SQL = `${UPSERT_SQL} SET progress = ?::text
+// another `tx`, or is gone and is inserted again without progress. Either way the result is no text, which is
+// why a row that is still held gets some text even if the comparison fails.
+const SAVE_SQL = `${UPSERT_SQL} SET progress =
+  CASE stored.progress WHEN ?::text THEN ?::text WHEN '' THEN ?::text ELSE stored.progress END
   WHERE (stored.token, stored.claim, stored.tx) = (excluded.token, excluded.claim, excluded.tx)
-  RETURNING (progress <> '')::text`;
+  RETURNING progress`;
 
 const TOKEN_SQL = `SELECT token::text FROM ${FENCE_TABLE} WHERE cluster = ? AND election = ? AND ${IN_TRANSACTION}`;
 
@@ -144,7 +147,11 @@ async function lastValue(tx: Transaction, statements: readonly string[]): Promis
 async function takeRow(tx: Transaction, { key, holder }: RowValues, id: string): Promise<HeldRow | number> {
   const [progress] = await tx.run(TAKE_SQL, [...key, ...holder, id]);
   if (progress !== undefined) {
-    return { progress, write: async (next) => (await tx.run(SAVE_SQL, [...key, ...holder, id, next]))[0] === "true" };
+    const swap: HeldRow["swap"] = async (expected, next) => {
+      const [found] = await tx.run(SAVE_SQL, [...key, ...holder, id, expected, next, formatSaved({})]);
+      return found || undefined;
+    };
+    return { progress, swap };
   }
   const [token] = await tx.run(TOKEN_SQL, [...key, id]);
   if (token === undefined) throw noTransactionError();

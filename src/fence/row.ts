@@ -37,8 +37,11 @@ export interface HeldRow {
   readonly progress: string;
   /** The ms without a statement after which Postgres ends this transaction. Undefined in MySQL. */
   readonly idleTimeout?: number;
-  /** Replaces `progress`. Returns false, and changes nothing, outside the transaction that has locked the row. */
-  write(progress: string): Promise<boolean>;
+  /**
+   * Replaces the progress if it is `expected`, and returns the text that the row then has. Returns undefined, and
+   * changes nothing, outside the transaction that has locked the row.
+   */
+  swap(expected: string, next: string): Promise<string | undefined>;
 }
 
 /** The values that find a row, and those that name its holder. */

@@ -28,6 +28,11 @@ export function altered(context, changes) {
   return { signal };
 }
 
+/** Returns the options with which any context can use its progress. Only a leader needs a name. */
+export function optionsFor(context) {
+  return holderOf(context)?.kind === "leader" ? { name: "default" } : {};
+}
+
 /** Returns the context of a former lead whose process has yet to notice the end, so that its signal ends no wait. */
 export function unaware(context) {
   return altered(context, { hasLease: () => false });

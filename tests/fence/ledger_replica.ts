@@ -52,7 +52,8 @@ async function book(work: string, context: LeadContext, keysAfter: (last: number
   const onNotice = (): void => reach("within the commit");
   try {
     await tx.on("notice", onNotice).query("BEGIN");
-    const fenced = isFenced ? await fence<number>(tx, context, { idleTimeout: IDLE_TIMEOUT }) : undefined;
+    const name = work === "leader" ? "entries" : undefined;
+    const fenced = isFenced ? await fence<number>(tx, context, { name, idleTimeout: IDLE_TIMEOUT }) : undefined;
     const keys = keysAfter(fenced?.progress ?? 0);
     const { rows: [{ balance }] } = await tx.query("SELECT balance FROM accounts WHERE work = $1", [work]);
     if (keys.length > 0) await fenced?.save(keys.at(-1)!);

@@ -33,6 +33,8 @@ async function inUnusualDatabases(step, server, db) {
   });
 }
 
+const NAMED = { name: "mails" };
+
 await serverTest(["postgres"], "the fence's table in Postgres", async ({ step }) => {
   await using server = await startPostgres({ settings: { fsync: "off" } });
   await using db = openDatabase(server.url);
@@ -106,7 +108,7 @@ await serverTest(["postgres"], "the fence's cost and limits in Postgres", async 
   await step("a steady fence takes two statements, and a save one", async () => {
     await using tx = await db.begin();
     let count = 0;
-    const { save } = await fence((sql, values) => (count++, tx.query(sql, values)), (await leads(1))[0]);
+    const { save } = await fence((sql, values) => (count++, tx.query(sql, values)), (await leads(1))[0], NAMED);
     assertEquals(count, 2);
     await save(1);
     assertEquals(count, 3);
@@ -118,7 +120,9 @@ await serverTest(["postgres"], "the fence's cost and limits in Postgres", async 
     await db.rows(`ANALYZE ${db.table}`);
     await using one = await db.begin("SERIALIZABLE");
     await using other = await db.begin("SERIALIZABLE");
-    for (const { save } of [await fence(one, contexts[0]), await fence(other, contexts[1])]) await save(1);
+    for (const each of [await fence(one, contexts[0], NAMED), await fence(other, contexts[1], NAMED)]) {
+      await each.save(1);
+    }
     for (const tx of [one, other]) assertEquals((await tx.query("COMMIT")).command, "COMMIT");
   });
 

@@ -1,15 +1,18 @@
 /** The rules that hold on every database. */
 
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertStringIncludes } from "@std/assert";
+import { Buffer } from "node:buffer";
 import { Democracy, StateError } from "../../mod.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
+import { formatSaved } from "../../src/fence/progress.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../witness/support.ts";
 import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
 import { STEADY } from "../../support/harness/members.ts";
 import { startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
-import { leads, listening, MYSQL_TABLE, openDatabase, unaware } from "./support.ts";
+import { NAME_RULES } from "./name_rules.ts";
+import { leads, listening, MYSQL_TABLE, openDatabase, optionsFor, unaware } from "./support.ts";
 
 const LEVELS = ["READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"];
 const ALONE = { ...STEADY, source: "127.0.0.1:0", peers: [], broadcast: false };
@@ -20,7 +23,7 @@ const RULES = {
     assertEquals(await db.commit(first, { offset: 1 }), undefined);
     {
       await using tx = await db.begin();
-      await (await fence(tx, second)).save({ offset: 2 });
+      await (await fence(tx, second, optionsFor(second))).save({ offset: 2 });
     }
     assertEquals(await db.commit(first), { offset: 1 });
     assertEquals(await db.commit({ ...second }, null), { offset: 1 });
@@ -62,8 +65,8 @@ const RULES = {
       const [first, second] = await leads(2);
       await using older = await db.begin(level);
       await using newer = await db.begin(level);
-      const { save } = await fence(older, first);
-      const next = fence(newer, second).catch((error) => error);
+      const { save } = await fence(older, first, optionsFor(first));
+      const next = fence(newer, second, optionsFor(second)).catch((error) => error);
       await db.untilBlocked();
       await older.query(`UPDATE counter SET n = ${index + 1}`);
       await save("last");
@@ -214,6 +217,19 @@ const RULES = {
     for (const shard of shards) assertEquals(await db.commit(shard), valueOf(shard));
   },
 
+  async "a row holds the largest value under each of its names"(db) {
+    const [lead] = await leads(1, new FakeDemocracy({ cluster: "largest" }));
+    const largest = "é".repeat(2047);
+    const named = Array.from({ length: 64 }, (_, index) => [`${"é".repeat(29)}${index}`, largest]);
+    await db.commit(lead);
+    const hex = Buffer.from(formatSaved({ isClaimed: true, named })).toString("hex");
+    const text = db.isPostgres ? `convert_from(decode('${hex}', 'hex'), 'UTF8')` : `UNHEX('${hex}')`;
+    await db.rows(`UPDATE ${db.table} SET progress = ${text} WHERE cluster LIKE 'largest%'`);
+    await db.commit(lead, largest);
+    await using tx = await db.begin();
+    for (const name of ["default", named[63][0]]) assertEquals((await fence(tx, lead, { name })).progress, largest);
+  },
+
   async "a call outside a transaction is refused, and takes no row"(db) {
     const [first, second] = await leads(2);
     await using connection = await db.begin();
@@ -229,7 +245,7 @@ const RULES = {
     await db.commit(lead, "kept");
     for (const between of [["COMMIT"], ["ROLLBACK"], ["COMMIT", "BEGIN"], ["ROLLBACK", "BEGIN", "fence"]]) {
       await using tx = await db.begin();
-      const { save } = await fence(tx, lead);
+      const { save } = await fence(tx, lead, optionsFor(lead));
       for (const sql of between) await (sql === "fence" ? fence(tx, lead) : tx.query(sql));
       await assertRejects(() => save("late"), TypeError, "has ended");
       await tx.query("COMMIT");
@@ -240,7 +256,7 @@ const RULES = {
   async "a save that is not awaited goes before the commit, or fails"(db) {
     const [lead] = await leads(1);
     await using tx = await db.begin();
-    const { save } = await fence(tx, lead);
+    const { save } = await fence(tx, lead, optionsFor(lead));
     const [{ status }] = await Promise.allSettled([save(1), tx.query("COMMIT")]);
     assertEquals([status, await db.commit(lead)], db.isPostgres ? ["fulfilled", 1] : ["rejected", undefined]);
   },
@@ -251,16 +267,16 @@ const RULES = {
     await using tx = await db.begin();
     for (const context of [first, ...await leads(1)]) {
       await tx.query("SAVEPOINT inside");
-      const { save } = await fence(tx, context);
+      const { save } = await fence(tx, context, optionsFor(context));
       await tx.query("ROLLBACK TO SAVEPOINT inside");
       await assertRejects(() => save("undone"), TypeError, "has ended");
     }
-    const outer = await fence(tx, first);
+    const outer = await fence(tx, first, optionsFor(first));
     await tx.query("SAVEPOINT inside");
     await outer.save("nested");
     await tx.query("RELEASE SAVEPOINT inside");
     await tx.query("SAVEPOINT inside");
-    const undone = await fence(tx, second);
+    const undone = await fence(tx, second, optionsFor(second));
     await tx.query("ROLLBACK TO SAVEPOINT inside");
     await assertRejects(() => undone.save("undone"), TypeError, "has ended");
     await tx.query("COMMIT");
@@ -282,7 +298,7 @@ async function checkRules(t, url) {
     await db.rows(MYSQL_TABLE);
   }
   await db.rows("CREATE TABLE counter AS SELECT 0 AS n");
-  for (const [name, rule] of Object.entries(RULES)) await t.step(name, () => rule(db));
+  for (const [name, rule] of Object.entries({ ...RULES, ...NAME_RULES })) await t.step(name, () => rule(db));
 }
 
 await serverTest(["postgres"], "the fence on Postgres", async (t) => {

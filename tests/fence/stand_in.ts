@@ -3,6 +3,7 @@
 import { fence } from "../../src/fence/mod.ts";
 import { failure } from "../witness/stand_ins/links.ts";
 import { openSqlite } from "../witness/stand_ins/sqlite.ts";
+import { optionsFor } from "./holders.ts";
 
 /** Besides the fence's table, it has `writes`, for the work. */
 export class Session {
@@ -23,7 +24,7 @@ export class Session {
     return this.dialect === "postgres" ? this.#postgres(sql, values) : this.#mysql(sql, values);
   };
 
-  fence = (context) => fence(this.query, context, { dialect: this.dialect });
+  fence = (context) => fence(this.query, context, { ...optionsFor(context), dialect: this.dialect });
   write = (text) => this.query(`INSERT INTO writes VALUES ('${text}')`);
   writes = () => this.#sqlite.rows("SELECT text FROM writes").flat();
 
@@ -78,8 +79,12 @@ export class Session {
     if (sql.startsWith("SET ")) return [];
     if (sql.includes("@@version")) return [["50 0 8.4.0"]];
     if (sql.startsWith("SHOW SESSION STATUS")) return [["Com_begin", this.#id]];
+    // SQLite, unlike MySQL, tells an empty text from empty bytes.
     return rows(
-      sql.replace("ON DUPLICATE KEY UPDATE", "ON CONFLICT DO UPDATE SET").replace(" FOR UPDATE", ""),
+      sql.replace("'', '')", "'', X'')").replace("ON DUPLICATE KEY UPDATE", "ON CONFLICT DO UPDATE SET").replace(
+        " FOR UPDATE",
+        "",
+      ),
       ...values,
     );
   }

@@ -4,8 +4,9 @@ import { fence } from "../../src/fence/mod.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
 import { promises as mysql } from "../witness/mysql_clients.ts";
 import { openPool } from "../witness/postgres_clients.ts";
+import { optionsFor } from "./holders.ts";
 
-export { altered, leads, listening, unaware } from "./holders.ts";
+export { altered, leads, listening, optionsFor, unaware } from "./holders.ts";
 
 /** The statement with which the manual creates the table in MySQL. */
 export const MYSQL_TABLE = await docBlock("sql", "CREATE TABLE democracy_fence");
@@ -27,6 +28,7 @@ export function openDatabase(url: string) {
 
   return {
     isPostgres,
+    dialect: isPostgres ? "postgres" : "mysql",
     pool,
     rows,
     begin,
@@ -34,10 +36,17 @@ export function openDatabase(url: string) {
     /** Commits a fenced transaction that saves `next`, if any. Returns the progress that it found. */
     async commit(context, next?, level?) {
       await using tx = await begin(level);
-      const { progress, save } = await fence(tx, context);
+      const { progress, save } = await fence(tx, context, optionsFor(context));
       if (next !== undefined) await save(next);
       await tx.query("COMMIT");
       return progress;
+    },
+    /** Commits what `work` does with the function that it gets for statements, or rolls it back if that throws. */
+    async transaction(work) {
+      await using tx = await begin();
+      const result = await work((sql, values) => tx.query(sql, values));
+      await tx.query("COMMIT");
+      return result;
     },
     /** Resolves once that many statements wait for a lock. */
     async untilBlocked(count = 1) {

@@ -6,7 +6,7 @@ import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { eventually, serverTest } from "../witness/support.ts";
 import { startMariadb, startMysql } from "../../support/harness/mysql_servers.ts";
 import { sleep, until } from "../../support/harness/waiting.ts";
-import { leads, listening, MYSQL_TABLE, openDatabase } from "./support.ts";
+import { leads, listening, MYSQL_TABLE, openDatabase, optionsFor } from "./support.ts";
 
 for (const [name, start] of [["mariadb", startMariadb], ["mysql", startMysql]]) {
   await serverTest([name], `a blocked successor logs how to find the session in ${name}`, async () => {
@@ -16,7 +16,7 @@ for (const [name, start] of [["mariadb", startMariadb], ["mysql", startMysql]]) 
     const { logger, errors } = listening();
     const [first, second] = await leads(2, new FakeDemocracy({ logger }));
     await using tx = await db.begin();
-    await (await fence(tx, first)).save("kept");
+    await (await fence(tx, first, optionsFor(first))).save("kept");
     const waiting = db.commit(second).catch((error) => error);
     await until("the successor logs an error", () => errors.length > 0, 40_000, 50);
     await eventually(async () => {

@@ -8,7 +8,7 @@ import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../witness/support.ts";
 import { startPgBouncer, startPostgres } from "../../support/harness/servers.ts";
 import { until } from "../../support/harness/waiting.ts";
-import { altered, leads, listening, openDatabase, unaware } from "./support.ts";
+import { altered, leads, listening, openDatabase, optionsFor, unaware } from "./support.ts";
 
 const LIMIT = 60_000;
 /** The hashes of these rows give two marks that agree in all the bits above a token. Each play of a scene takes one. */
@@ -33,7 +33,7 @@ async function twoRuns(democracy) {
 /** The holder commits after the waiter has logged an error, which is returned. */
 async function outlasts(db, holder, wait, errors, wrap = (tx) => tx) {
   await using tx = await db.begin();
-  await (await fence(wrap(tx), holder)).save("kept");
+  await (await fence(wrap(tx), holder, optionsFor(holder))).save("kept");
   const waiting = wait().catch((error) => error);
   await until("the waiter logs an error", () => errors.length > 0, LIMIT, 50);
   await tx.query("COMMIT");
@@ -56,7 +56,7 @@ const SCENES = {
     const since = Date.now();
     await using tx = await db.begin();
     const [{ pid }] = await db.rows("SELECT pg_backend_pid() AS pid", tx);
-    await (await fence(tx, first)).save("frozen");
+    await (await fence(tx, first, optionsFor(first))).save("frozen");
     assertEquals(await db.commit(current, 1, "SERIALIZABLE"), undefined);
     assert(Date.now() - since >= 10_000);
     await assertRejects(() => tx.query("COMMIT"));
@@ -124,7 +124,7 @@ const SCENES = {
       for (;;) {
         await using tx = await db.begin();
         await tx.query("SET LOCAL lock_timeout = 1000");
-        const { progress, code } = await fence(tx, current).catch((error) => error);
+        const { progress, code } = await fence(tx, current, optionsFor(current)).catch((error) => error);
         if (code !== "55P03") return progress;
       }
     };

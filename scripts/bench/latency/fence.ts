@@ -46,7 +46,7 @@ export const FENCE: Section = {
     const kinds = Object.entries({
       "bare transaction": () => {},
       "with fence": () => fence(tx, lead),
-      "with fence and save": async (offset: number) => (await fence(tx, lead)).save(offset),
+      "with fence and save": async (offset: number) => (await fence(tx, lead, { name: "offset" })).save(offset),
     }).map(([what, guard]) => ({ what, guard, values: [] as number[] }));
 
     // The kinds take turns, so that noise hits them alike. Negative rounds warm up.

@@ -319,7 +319,8 @@ async function connect(library, size) {
   const { wrap = (tx) => tx, options, ...db } = await (usual[library] ?? ON_REQUEST[library])(url, size);
   db.library = library;
   db.adapt = (tx) => transactionOf(wrap(tx), options?.dialect);
-  db.fence = (tx, context, more) => fence(wrap(tx), context, { ...options, ...more });
+  const nameOf = (context) => "attempt" in context ? undefined : "orders";
+  db.fence = (tx, context, more) => fence(wrap(tx), context, { name: nameOf(context), ...options, ...more });
   return db;
 }
 

@@ -35,7 +35,7 @@ export async function typedExamples(): Promise<string> {
     ${await docBlock("js", "pool.on(")}
     async (tx: import("pg").PoolClient): Promise<number | undefined> => {
       await fence((sql, values) => tx.query(sql, values), run);
-      return (await fence<number>(tx, run)).progress;
+      return (await fence<number>(tx, run, { name: "mails" })).progress;
     };
     async (tx: import("mysql2/promise").PoolConnection) => {
       await fence(tx, run);

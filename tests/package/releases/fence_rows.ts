@@ -8,7 +8,7 @@ import { ok } from "node:assert";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { readFixture, writeFixture } from "./fixtures.ts";
 import { type Project, runIn, type Visitors } from "./projects.ts";
-import type { Kind } from "../../../scripts/release/releases.ts";
+import { type Kind, RELEASES } from "../../../scripts/release/releases.ts";
 import { columnsOf, query, type Store, type Stores } from "./stores.ts";
 
 const WORK = ["leader", "named", "once", "scheduled", "triggered"];
@@ -37,6 +37,11 @@ async function run({ address: { kind, url } }: Store, text: string, values: stri
   return Array.from(rows, (row) => row.map(String));
 }
 
+/** Whether a leader of this release names its progress. Up to 0.16.0, `fence` refuses that option. */
+function hasNames(commit: string): boolean {
+  return RELEASES.findIndex((each) => each.commit === commit) > RELEASES.findIndex((each) => each.version === "0.16.0");
+}
+
 async function visit(project: Project, { address }: Store, settings: object) {
   const result = await runIn(project, ["fenced.mjs", JSON.stringify({ store: address, ...settings })]);
   ok(result.ok, `the member does not finish its work: ${result.stderr}`);
@@ -48,7 +53,7 @@ export async function writeFenceRows(commit: string, kind: Kind, release: Projec
   await using store = await stores.open(kind);
   const [table, wall] = [tableIn(kind), Date.now()];
   if (kind === "mysql") await run(store, await docBlock("sql", `CREATE TABLE ${table}`));
-  const { records } = await visit(release, store, { wall, progress: "früher" });
+  const { records } = await visit(release, store, { wall, progress: "früher", hasNames: hasNames(commit) });
   const creation = kind === "mysql"
     ? (await run(store, `SHOW CREATE TABLE ${table}`))[0]![1]
     : `CREATE SCHEMA _democracy; CREATE TABLE ${table} (${await columnsOf(String(store.address.url), table)})`;
@@ -74,7 +79,7 @@ export async function fenceBreaks(
   const visits = [["today", -2, "refused"], ["today", 4, "früher"], ["release", 2, "refused"], ["release", 6, "today"]];
   for (const [who, minutes, expected] of visits.filter(([who]) => visitors[who] !== undefined)) {
     const settings = { wall: wall + minutes * MINUTE, progress: who, ...expected !== "refused" && { records } };
-    const { found } = await visit(visitors[who], store, settings);
+    const { found } = await visit(visitors[who], store, { ...settings, hasNames: who === "today" || hasNames(commit) });
     for (const name of WORK) {
       if (found[name] !== expected) breaks.push(`${who}, ${name}: found ${found[name]}, and not ${expected}`);
     }

@@ -2,7 +2,7 @@
 // its runs, so that a member that gets their records repeats them.
 import process from "node:process";
 
-const { store: { kind, url }, wall, progress, records } = JSON.parse(process.argv[2]);
+const { store: { kind, url }, wall, progress, records, hasNames } = JSON.parse(process.argv[2]);
 Date.now = () => wall + Math.round(performance.now());
 const { Democracy } = await import("@polis/democracy");
 const { fence } = await import("@polis/democracy/fence");
@@ -16,11 +16,11 @@ async function connect() {
 }
 
 const found = {};
-async function commit(name, context) {
+async function commit(name, context, options) {
   const client = await connect();
   await client.query("BEGIN");
   try {
-    const fenced = await fence(client, context);
+    const fenced = await fence(client, context, options);
     await fenced.save({ [name]: progress });
     await client.query("COMMIT");
     found[name] = fenced.progress?.[name];
@@ -43,8 +43,9 @@ const democracy = new Democracy({
   quorum: "none",
   isolation: "none",
 });
-await democracy.lead((lead) => commit("leader", lead));
-await democracy.election("Bücher").lead((lead) => commit("named", lead));
+const forLeaders = hasNames ? { name: "default" } : {};
+await democracy.lead((lead) => commit("leader", lead, forLeaders));
+await democracy.election("Bücher").lead((lead) => commit("named", lead, forLeaders));
 const DECLARE = {
   once: (work) => runOnce(democracy, "once", work, { store }),
   scheduled: (work) => schedule(democracy, "scheduled", "* * * * * *", work, { store, catchUp: "all" }),

@@ -12,7 +12,8 @@ type Declared = ts.FunctionDeclaration | ts.MethodDeclaration | ts.ConstructorDe
 /** Returns the source with the change applied, or undefined if it has no function with that name. */
 export function edit(text: string, change: Change): string | undefined {
   const source = ts.createSourceFile("source.ts", text, ts.ScriptTarget.ESNext, true);
-  const declared = declarationsIn(source).filter((node) => nameOf(node) === change.of);
+  // The signatures of overloads have no body.
+  const declared = declarationsIn(source).filter((node) => nameOf(node) === change.of && node.body !== undefined);
   if (declared.length === 0) return undefined;
   if (declared.length > 1) throw new Error(`${change.of} is declared ${declared.length} times in one file`);
   const [node] = declared;

@@ -199,7 +199,21 @@ export const STORES: readonly Mutant[] = [
   },
   {
     bug: "a firing whose progress was dropped runs again",
-    changes: [{ of: "fence", under: "fence", swap: ["progressIn(saved, holder)", "progressIn(saved, holder) ?? {}"] }],
+    changes: [{
+      of: "fence",
+      under: "fence",
+      swap: ["progressIn(saved, holder, name)", "progressIn(saved, holder, name) ?? {}"],
+    }],
     byTests: "tests/fence/rules_test.ts",
+  },
+  {
+    bug: "a save undoes that of another name in its transaction",
+    changes: [{
+      of: "takeRow",
+      under: "fence",
+      in: "fence/postgres",
+      swap: ["SAVE_SQL", "SAVE_SQL.replace('stored.progress WHEN ?::text', 'true WHEN ?::text IS NOT NULL')"],
+    }],
+    byTests: "tests/fence/names_test.ts",
   },
 ];
