@@ -1,7 +1,9 @@
 // deno-lint-ignore-file no-import-prefix
 /** What `exec --job` refuses before it joins, and how it treats the store's password. */
 
-import "npm:pg@8"; // The command loads it by a computed name, which the fetch cannot see.
+// The command loads these by a computed name, which the fetch cannot see.
+import "npm:mongodb@8";
+import "npm:pg@8";
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
 import { exec } from "../../src/cli/commands/exec.ts";
 import { readClusterOptions } from "../../src/cli/witness/cluster_options.ts";
@@ -96,17 +98,27 @@ Deno.test("a store that the members cannot share, or without a cluster's name, i
   }
 });
 
-Deno.test("a schema in the URL needs --witness-schema, for a member, a job's store and a reader", async () => {
-  const url = `${STORE_URL}?schema=staging`;
-  const opens = [
-    (flags) => openJobStore(read({ job: "a", store: url, ...flags }), {}),
-    async (flags) => (await readClusterOptions(read({ witness: url, ...flags }), {})).store,
-    (flags) => openOutside(read({ witness: url, ...flags }), {}, "read"),
-  ];
-  for (const open of opens) {
-    await assertRejects(() => open({ cluster: "shop" }), TypeError, "--witness-schema _democracy");
-    await (await open({ cluster: "shop", witnessSchema: "_democracy" })).close();
+Deno.test("a URL that leaves the schema in doubt needs --witness-schema, for a member, a job's store and a reader", async () => {
+  for (
+    const [url, witnessSchema] of [[`${STORE_URL}?schema=staging`, "_democracy"], ["mongodb://127.0.0.1:1", "test"]]
+  ) {
+    const opens = [
+      (flags) => openJobStore(read({ job: "a", store: url, ...flags }), {}),
+      async (flags) => (await readClusterOptions(read({ witness: url, ...flags }), {})).store,
+      (flags) => openOutside(read({ witness: url, ...flags }), {}, "read"),
+    ];
+    for (const open of opens) {
+      await assertRejects(() => open({ cluster: "shop" }), TypeError, `--witness-schema ${witnessSchema}`);
+      await (await open({ cluster: "shop", witnessSchema })).close();
+    }
   }
+});
+
+Deno.test("MongoDB is not told to take --witness-schema if that would move another store's records", async () => {
+  const open = (store) => openJobStore(read({ job: "a", cluster: "shop", witness: STORE_URL, store }), {});
+  const { message } = await assertRejects(() => open("mongodb://127.0.0.1:1"), TypeError, "dbName=test");
+  assert(!message.includes("--witness-schema"));
+  await (await open("mongodb://127.0.0.1:1/?dbName=test")).close();
 });
 
 Deno.test("a pod with fixed voters can record its jobs in a Lease", async () => {

@@ -39,11 +39,6 @@ await serverTest(["mongodb"], "mongodb: a standalone server", async (t) => {
     assertEquals(await witness.read("A", NEVER), undefined);
     await assertRejects(() => witness.swap("A", undefined, "y", NEVER), Error, "default collation");
   });
-
-  await t.step("takes a URL without a database as the driver does", async () => {
-    assert(await mongoWitness(server.url.replace("/app", "")).swap("bare", undefined, "x", NEVER));
-    assertEquals(await mongoWitness(client.db("test")).read("bare", NEVER), "x");
-  });
 });
 
 /** Shortens the time limits that a command has, and adds none. */

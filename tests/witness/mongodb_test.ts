@@ -61,7 +61,7 @@ Deno.test("mongodb: bad arguments are refused", async () => {
   assertThrows(() => mongodb(client.db(), { database: "other" }), TypeError, "differs");
   assertThrows(() => mongodb(client, { collection: "system.users" }), RangeError, '"collection"');
   assertThrows(() => mongodb(client, { database: 1 as never }), TypeError, '"database"');
-  assertThrows(() => mongodb("mongodb://127.0.0.1", { driver: {} }), TypeError, "imported package mongodb");
+  assertThrows(() => mongodb("mongodb://127.0.0.1/app", { driver: {} }), TypeError, "imported package mongodb");
 });
 
 Deno.test("mongodb: a connection of Mongoose with another database than its URL's needs the option", async () => {
@@ -71,6 +71,22 @@ Deno.test("mongodb: a connection of Mongoose with another database than its URL'
   assertMatch(message, /uses "staging".*stop all members/u);
   mongodb(connection("app"));
   for (const database of ["app", "staging"]) mongodb(connection("staging"), { database });
+});
+
+Deno.test("mongodb: the driver's default database needs the option, by whatever way it comes", async () => {
+  const url = "mongodb://app:hunter2@127.0.0.1/?authSource=shop";
+  await using client = openMongo(url);
+  const urls = [url, new URL(url), "mongodb://127.0.0.1", "mongodb+srv://cluster.example.test/?appName=shop"];
+  const connections = ["test", undefined].map((name) => ({ name, getClient: () => client }));
+  for (const given of [...urls, client, client.db(), ...connections]) {
+    const error = assertThrows(() => mongodb(given), TypeError, 'pass { database: "test" }');
+    assertMatch(error.message, /keeps its records.*stop all members/u);
+    assert(!inspect(error).includes("hunter2"));
+    mongodb(given, { database: "test" });
+  }
+  for (const rest of ["test", "?dbName=shop", "?dbname=test"]) mongodb(`mongodb://127.0.0.1/${rest}`);
+  mongodb(client.db("shop"));
+  mongodb(client, { database: "shop" });
 });
 
 Deno.test("mongodb: a server without collations is asked for none, but for all else", async () => {

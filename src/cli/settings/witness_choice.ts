@@ -57,3 +57,8 @@ function urlChoiceIn(text: string, label: string): StoreUrl {
 export function isStore(witness: unknown): witness is LocalChoice | StoreUrl {
   return typeof witness === "object" && witness !== null && "kind" in witness;
 }
+
+/** Whether the parsed setting names a store to which `--witness-schema` and `--witness-table` apply. */
+export function hasTable(witness: unknown): boolean {
+  return isStore(witness) && witness.kind !== "local" && STORE_KINDS[witness.kind].readTable !== undefined;
+}

@@ -7,11 +7,10 @@
 import { DEFAULTS } from "../../base/limits.ts";
 import type { Discovery } from "../../discovery/discovery.ts";
 import { formatFormerLock, formerLockIn } from "../../kubernetes/former_lock/choice.ts";
-import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
 import { HAS_COMMENT, hasComment } from "../../base/typed_text.ts";
 import { UsageError } from "../errors/usage_error.ts";
-import { isStore } from "../settings/witness_choice.ts";
+import { hasTable, isStore } from "../settings/witness_choice.ts";
 import type { OpenStore } from "./open_store.ts";
 
 /** Some of a member's options. The library validates them. */
@@ -35,10 +34,7 @@ export async function readClusterOptions(
   if (values.leaderService && values.service === undefined) {
     throw new UsageError("--leader-service needs a pod, and --service with the Service that selects the pods");
   }
-  const hasTable = [witness, values.store].some((choice) =>
-    isStore(choice) && choice.kind !== "local" && STORE_KINDS[choice.kind].readTable !== undefined
-  );
-  if ((values.witnessSchema ?? values.witnessTable) !== undefined && !hasTable) {
+  if ((values.witnessSchema ?? values.witnessTable) !== undefined && ![witness, values.store].some(hasTable)) {
     throw new UsageError(
       "--witness-schema and --witness-table need --witness or --store with a URL of Postgres, MySQL or MongoDB",
     );

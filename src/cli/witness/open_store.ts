@@ -14,7 +14,7 @@ import { StoreConnection } from "../../witness/connection/store_connection.ts";
 import type { StoreUrl } from "../../witness/connection/store_url.ts";
 import type { Values } from "../settings/settings.ts";
 import { UsageError } from "../errors/usage_error.ts";
-import type { LocalChoice } from "../settings/witness_choice.ts";
+import { hasTable, type LocalChoice } from "../settings/witness_choice.ts";
 import { commandDriver } from "./drivers.ts";
 
 /**
@@ -36,8 +36,8 @@ export interface OpenStore {
 
 /**
  * Opens a local witness or the store at a URL. `flag` is the flag that named it, for error messages. Throws a
- * UsageError if another setting conflicts with the choice, or a driver is missing. Throws a TypeError if the URL names a
- * schema, and `--witness-schema` is missing.
+ * UsageError if another setting conflicts with the choice, or a driver is missing. Throws a TypeError if the URL needs
+ * `--witness-schema`, and that is missing.
  */
 export async function openStore(
   choice: LocalChoice | StoreUrl,
@@ -53,7 +53,7 @@ export async function openStore(
     schema: values.witnessSchema,
     table: values.witnessTable,
   });
-  STORE_KINDS[choice.kind].checkTable?.(choice, table ?? {});
+  STORE_KINDS[choice.kind].checkTable?.(choice, table ?? {}, [values.witness, values.store].every(hasTable));
   const connect = await commandDriver(choice.kind);
   const witness = new StoreConnection(choice, () => connect(choice, table ?? {}));
   withProofs(witness, options, IS_OUTLIVED);

@@ -39,8 +39,11 @@ export interface StoreKind {
    * Validates the options `schema` and `table`, or throws a TypeError or RangeError. Absent if the store takes neither.
    */
   readTable?(options: TableOptions): TableOptions;
-  /** Throws a TypeError if the URL suggests another table than these validated options choose. */
-  checkTable?(url: StoreUrl, options: TableOptions): void;
+  /**
+   * Throws a TypeError if the URL and these validated options leave the table in doubt. `isSchemaShared` says that
+   * setting `schema` would also move the records of another store.
+   */
+  checkTable?(url: StoreUrl, options: TableOptions, isSchemaShared?: boolean): void;
   /** Returns a function to connect with the exports of a package, or undefined if they are no driver of this store. */
   through(driver: unknown): Connect | undefined;
   /**
