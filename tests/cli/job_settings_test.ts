@@ -69,6 +69,8 @@ Deno.test(
       [{ job: "a", schedule: "61 * * * *" }, "61 * * * *"],
       [{ job: "a", schedule: "" }, "pattern"],
       [{ job: "a", schedule: "@daily", timezone: "Europe/Atlantis" }, "Europe/Atlantis"],
+      [{ job: "a", schedule: "@daily", timezone: "BST" }, "Europe/London"],
+      [{ job: "a", schedule: "CRON_TZ=EST @daily" }, "America/New_York"],
       [{ job: "a", patience: "1000h" }, "patience"],
       [{ job: "a", timeLimit: "0" }, "timeLimit"],
       [{ job: "a", retries: "1.5" }, "retries"],

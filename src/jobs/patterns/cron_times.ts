@@ -5,6 +5,7 @@
  */
 
 import { Cron } from "croner";
+import { withoutAbbreviation } from "./abbreviations.ts";
 import { cronFieldsOf, withShortNames } from "./line.ts";
 import { Recent } from "../../base/recent.ts";
 import type { Times } from "./times.ts";
@@ -82,7 +83,7 @@ export function isPlainCron(body: string): boolean {
 
 function parseCron(body: string, timezone: string): Cron {
   // An offset spares croner the slow conversions of a named zone.
-  const zone = timezone === "UTC" ? { utcOffset: 0 } : { timezone };
+  const zone = timezone === "UTC" ? { utcOffset: 0 } : { timezone: withoutAbbreviation(timezone) };
   return new Cron(withListedTimes(withShortNames(body)), { ...zone, sloppyRanges: true, fixedTimeRule: "no-wildcard" });
 }
 

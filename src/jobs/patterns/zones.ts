@@ -7,6 +7,7 @@
 import { describe } from "../../base/errors.ts";
 import { optionalVariable } from "../../base/permission.ts";
 import { DECLARE } from "../options.ts";
+import { withoutAbbreviation } from "./abbreviations.ts";
 import { Recent } from "../../base/recent.ts";
 
 const UTC_ALIAS = /^(?:(?:Etc\/)?(?:UTC|UCT|GMT|Greenwich|Universal|Zulu|Z)(?:[+-]?0+(?::00)*)?)?$/iu;
@@ -18,7 +19,7 @@ const canonicalZones = new Recent<string>(1024);
 export interface ZoneVariable {
   readonly variable: string;
   readonly value: string;
-  /** The name to give to a job, unless the value is a rule such as `JST-9`. */
+  /** The name to give to a job, unless the value is a rule such as `JST-9`, or an abbreviation such as `BST`. */
   readonly zone: string | undefined;
 }
 
@@ -40,7 +41,8 @@ export function zoneVariable(): ZoneVariable | undefined {
     const name = path === "/etc/localtime"
       ? new Intl.DateTimeFormat().resolvedOptions().timeZone ?? ""
       : path.replace(/^.*\/zoneinfo\//u, "");
-    return UTC_ALIAS.test(name) ? undefined : { variable, value, zone: canonicalZone(name) && name };
+    if (UTC_ALIAS.test(name)) return undefined;
+    return { variable, value, zone: withoutAbbreviation(name) === name ? canonicalZone(name) && name : undefined };
   }
   return undefined;
 }
@@ -52,7 +54,8 @@ function checkZone(label: string, value: unknown): string {
   return value.trim();
 }
 
-function canonicalZone(timeZone: string): string | undefined {
+function canonicalZone(name: string): string | undefined {
+  const timeZone = withoutAbbreviation(name);
   if (timeZone === "UTC") return timeZone;
   try {
     return canonicalZones.get(timeZone, () => new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone);

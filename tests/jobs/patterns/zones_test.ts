@@ -25,6 +25,8 @@ Deno.test("each member says once that it ignores TZ or CRON_TZ", async () => {
     [{ TZ: "UTC", CRON_TZ: "Asia/Tokyo" }, /CRON_TZ is "Asia\/Tokyo"/],
     [{ TZ: ":/usr/share/zoneinfo/Europe/London", CRON_TZ: "" }, / to "Europe\/London"/],
     [{ TZ: "UTC-9" }, /TZ is "UTC-9".* to a name such as/],
+    [{ TZ: "BST" }, /TZ is "BST".* to a name such as/],
+    [{ CRON_TZ: "cst" }, /CRON_TZ is "cst".* to a name such as/],
   ];
   for (const [environment, expected] of cases) {
     const warnings = await warningsWith(environment);

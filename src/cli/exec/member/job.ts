@@ -10,7 +10,7 @@ import { BOUNDS, DEFAULTS } from "../../../base/limits.ts";
 import type { Witness } from "../../../contracts/witness.ts";
 import type { JobContext } from "../../../jobs/context.ts";
 import { lastingDenial } from "../../../jobs/records/denial.ts";
-import { Firings } from "../../../jobs/rules/firings.ts";
+import { declaredFirings } from "../../../jobs/schedules/declared_firings.ts";
 import { readJitter, readRetryOptions } from "../../../jobs/options.ts";
 import { runOnce } from "../../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../../jobs/schedule.ts";
@@ -58,7 +58,7 @@ export function planOf(values: ExecValues): JobPlan {
   readJitter(jitter);
   return {
     name: JOIN.text("job", job, BOUNDS.maxJobBytes),
-    pattern: schedule === undefined ? undefined : new Firings(schedule, timezone).pattern,
+    pattern: schedule === undefined ? undefined : declaredFirings(schedule, timezone).pattern,
     patience: JOIN.number("patience", patience ?? DEFAULTS.jobPatience, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" }),
     retrying,
     options: { timezone, catchUp, rerun, jitter },
