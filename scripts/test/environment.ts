@@ -15,7 +15,7 @@ const REMOVED = [
   ...["DEMOCRACY_*", "ELECTOR_*", "CLUSTER_SIZE", "CRON_TZ", "VITEST", "KUBERNETES_*", "POD_*", "NODE_NAME"],
   ...["container", "ECS_CONTAINER_*", "K_SERVICE", "DYNO", "FLY_MACHINE_ID", "pm_*", "PM2_*", "kill_timeout"],
   ...["RAILWAY_REPLICA_ID", "RENDER_INSTANCE_ID", "CONTAINER_APP_REPLICA_NAME"],
-  ...["TF_BUILD", "CODEBUILD_BUILD_ID", "TEAMCITY_VERSION"],
+  ...["CLOUD_RUN_*", "FUNCTIONS_EMULATOR"],
   // Stores and their drivers. With these, a test could reach the developer's own database or cluster.
   ...["DATABASE_URL", "PG*", "REDIS*", "MYSQL_*", "MARIADB_*", "MONGODB_*", "DENO_KV_*", "MINIO_*", "ETCD*"],
   ...["AWS_*REGION", "AWS_*PROFILE", "AWS_*ACCESS_KEY*", "AWS_SESSION_TOKEN", "AWS_ENDPOINT_URL*", "KUBECONFIG"],
