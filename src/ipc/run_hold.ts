@@ -5,7 +5,7 @@
  * @module
  */
 
-/** The write that renews the lease in a job's record, which must be in the witness's store. */
+/** The write that adds or renews the lease in a job's record, which must be in the witness's store. */
 export interface LeaseRenewal {
   readonly key: string;
   /** The texts that the store may hold, because a write of the application's thread may be in flight. */
@@ -14,6 +14,8 @@ export interface LeaseRenewal {
   readonly parts: readonly [before: string, after: string];
   /** The ms between two renewals. */
   readonly period: number;
+  /** Set if the record has no lease yet. It needs one once no more than these ms are left of the job's lead. */
+  readonly lowLead?: number;
 }
 
 /** A run in progress. */

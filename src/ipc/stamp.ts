@@ -5,10 +5,13 @@
  * It has two times. A thread that makes _progress_ within one long _turn_ of its event loop is not stalled, but it
  * makes no calls to the witness.
  *
+ * In turn, the worker notes each block that it has watched. The application's thread alone cannot tell a block from a
+ * pause of the whole process.
+ *
  * @module
  */
 
-const [TURN, PROGRESS] = [0, 1];
+const [TURN, PROGRESS, BLOCK] = [0, 1, 2];
 
 /** Times in ms on the application thread's monotonic clock, with a precision of one microsecond. */
 export class Stamp {
@@ -16,7 +19,7 @@ export class Stamp {
   readonly buffer: SharedArrayBuffer;
   readonly #cells: BigInt64Array;
 
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT)) {
+  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(3 * BigInt64Array.BYTES_PER_ELEMENT)) {
     this.buffer = buffer;
     this.#cells = new BigInt64Array(buffer);
   }
@@ -38,6 +41,16 @@ export class Stamp {
 
   readProgress(): number {
     return this.#load(PROGRESS);
+  }
+
+  /** Notes that the worker has found this thread blocked since the progress at `stamped`. */
+  writeBlock(stamped: number): void {
+    this.#store(BLOCK, stamped);
+  }
+
+  /** Returns when the last such block began. */
+  readBlock(): number {
+    return this.#load(BLOCK);
   }
 
   #store(cell: number, now: number): void {

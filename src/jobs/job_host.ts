@@ -55,6 +55,8 @@ export interface JobHost {
   readonly store: Witness | undefined;
   /** Whether a store is the member's witness, which another thread can reach while this one is blocked. */
   isWitness(store: Witness): boolean;
+  /** Returns when the last block of this thread began that the worker has watched, in monotonic ms, or 0. */
+  lastBlock(): number;
   /** What the calls to a store need of this member, such as its timeout and where warnings go. */
   readonly user: StoreUser;
   /** Whether the cluster has the default name, which another service may have too. Never true in a test. */
@@ -145,6 +147,7 @@ function hostFor(member: LocalMember): JobHost {
     clock: loop.clock,
     store: store && (platform?.standIn?.(store) ?? store),
     isWitness: (given) => given === witness,
+    lastBlock: () => loop.lastBlock(),
     user: loop.user,
     over,
     onWork: platform?.onWork,

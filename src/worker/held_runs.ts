@@ -1,7 +1,8 @@
 /**
  * Keeps the jobs of a blocked application thread. Blocked work, such as a call of `execSync`, cannot be told to stop, so
  * a successor would run beside it. A run rests on its job's lead, on a lease in the job's record, or on both. The worker
- * therefore keeps that lead through a stall, and has the witness's thread renew that lease.
+ * therefore keeps that lead through a stall, and has the witness's thread renew that lease, or write one if the lead is
+ * about to end.
  *
  * A thread may never return, so a hold ends at the run's `timeLimit`, or else after `MAX_BLOCK`.
  *
@@ -17,6 +18,14 @@ const MAX_BLOCK = 900_000;
 /** How many of its own renewals the worker expects to find. It learns of none whether it was stored. */
 const MAX_OWN_TEXTS = 4;
 
+/** What the held runs need of the loop. */
+export interface RunOwner {
+  /** Returns the ms that are left of this member's lease in an election. */
+  leadLeft(election: string): number;
+  /** Gives writes to the witness's thread. */
+  write(writes: readonly LastWrite[]): void;
+}
+
 /** Times are in monotonic ms. */
 interface HeldRun {
   readonly limitAt: number | undefined;
@@ -31,8 +40,10 @@ export class HeldRuns {
   readonly #runs = new Map<string, HeldRun>();
   readonly #clock: Clock;
   readonly #stallTimeout: number;
+  readonly #owner: RunOwner;
 
-  constructor(clock: Clock, stallTimeout: number) {
+  constructor(clock: Clock, stallTimeout: number, owner: RunOwner) {
+    this.#owner = owner;
     this.#clock = clock;
     this.#stallTimeout = stallTimeout;
   }
@@ -45,7 +56,7 @@ export class HeldRuns {
     const now = this.#clock.now();
     const limitAt = hold.timeLeft === undefined ? undefined : now + hold.timeLeft;
     // The thread may block again before its write has replaced the worker's last text.
-    const { ownTexts = [], renewedAt = now } = this.#runs.get(election) ?? {};
+    const { ownTexts = [], renewedAt = -Infinity } = this.#runs.get(election) ?? {};
     this.#runs.set(election, { limitAt, renewal: hold.renewal, renewedAt, ownTexts });
   }
 
@@ -54,14 +65,17 @@ export class HeldRuns {
     return [...this.#runs].filter(([, run]) => this.#isHeld(run, blockedFor)).map(([election]) => election);
   }
 
-  /** Returns the renewals that are due, and that the application's thread has missed. */
-  takeRenewals(blockedFor: number): LastWrite[] {
+  /** Sends the writes that are due, and that the application's thread has missed. */
+  renew(blockedFor: number): void {
     const now = this.#clock.now();
     const writes: LastWrite[] = [];
-    for (const run of this.#runs.values()) {
+    for (const [election, run] of this.#runs) {
       if (run.renewal === undefined || !this.#isHeld(run, blockedFor)) continue;
-      const { key, expected, parts, period } = run.renewal;
-      if (Math.min(blockedFor, now - run.renewedAt) < period) continue;
+      const { key, expected, parts, period, lowLead } = run.renewal;
+      const isNeeded = lowLead === undefined
+        ? blockedFor >= period
+        : run.ownTexts.length > 0 || this.#owner.leadLeft(election) <= lowLead;
+      if (!isNeeded || now - run.renewedAt < period) continue;
       // The application's thread counts its renewals from 1. If it could repeat one of these texts, it would take that
       // text for its own write, and count its lease from too late.
       const next = parts.join(String(Math.floor(this.#clock.wall())));
@@ -69,7 +83,7 @@ export class HeldRuns {
       run.renewedAt = now;
       run.ownTexts = [next, ...run.ownTexts].slice(0, MAX_OWN_TEXTS);
     }
-    return writes;
+    if (writes.length > 0) this.#owner.write(writes);
   }
 
   #isHeld({ limitAt }: HeldRun, blockedFor: number): boolean {

@@ -17,7 +17,7 @@ function claiming(token = null) {
   const write = (record) => new Promise((resolve, reject) => writes.push({ lease: record.lease, resolve, reject }));
   const lead = { token, left: 900, view: { remaining: () => lead.token === null ? 0 : lead.left } };
   const settings = { interval: 100, timeout: 1000, drift: 0.1 };
-  const host = { clock, settings, waits: { pollDelay: (ms) => ms }, hasRecordLeases: true, roster: { size: 2 } };
+  const host = { clock, settings, waits: { pollDelay: (ms) => ms }, hasRecordLeases: true, lastBlock: () => 0 };
   const store = { propose: (_, record) => write(record), amend: write, withdraw() {} };
   const run = new RunLease({ host, store, health: { latency }, warn() {} }, lead, token, false);
   const pass = (ms) => clock.run(ms, () => {});
@@ -184,30 +184,30 @@ Deno.test("a run that has ended writes nothing more, and reports when its lease 
   assertEquals(expiries, 1);
 });
 
-/** A run under a lead, which has ended while the thread was blocked. */
-async function afterBlock(members) {
+/** A run under a lead, which has ended while the thread stood still. */
+async function afterBlock(hasWorkerRun = true) {
   const scene = await running(7);
   const { host, clock, lead, run } = scene;
   const { now } = clock;
   clock.now = () => now.call(clock) + 60_000;
-  host.roster.size = members;
+  if (hasWorkerRun) host.lastBlock = () => 1;
   lead.token = null;
   run.review();
   return scene;
 }
 
-Deno.test("after a block, a lone member's run goes on if its record is unchanged, and promises nothing till then", async () => {
-  const kept = await afterBlock(1);
+Deno.test("after a block, a run goes on if its record is unchanged, and promises nothing till then", async () => {
+  const kept = await afterBlock();
   assertEquals([kept.run.signal.aborted, kept.run.remaining()], [false, 0]);
   assertEquals([(await kept.answer()).duration, kept.run.remaining()], [DURATION, HELD]);
-  const [replaced, unanswered, asked] = [await afterBlock(1), await afterBlock(1), await afterBlock(1)];
+  const [replaced, unanswered, asked] = [await afterBlock(), await afterBlock(), await afterBlock()];
   await replaced.answer(false);
   await unanswered.pass(5000);
   assertEquals(asked.run.remainingForWork(), 0);
   assertEquals([replaced, unanswered, asked].map(({ run }) => run.signal.aborted), [true, true, true]);
 });
 
-Deno.test("after a block, a run that has lost its lead among peers is aborted at once", async () => {
-  const { run, writes } = await afterBlock(2);
+Deno.test("after a pause of the process, a run that has lost its lead is aborted at once", async () => {
+  const { run, writes } = await afterBlock(false);
   assertEquals([run.signal.aborted, writes], [true, []]);
 });

@@ -11,8 +11,9 @@ const RENEWAL = { key: "job", expected: ["claim"], parts: ["<", ">"], period: 3 
 function watch() {
   let now = 0;
   const [stamp, writes] = [new Stamp(), []];
+  const owner = { left: 900, leadLeft: () => owner.left, write: (each) => writes.push(...each) };
   const clock = { now: () => now, wall: () => 1e12 + now };
-  const stalls = new StallWatch(stamp, new ClockOffset(0, 0), clock, 10 * SECOND, (each) => writes.push(...each));
+  const stalls = new StallWatch(stamp, new ClockOffset(0, 0), clock, 10 * SECOND, owner);
   /** Returns each change of the stall, with its time in seconds. */
   const pass = (ms, isBlocked) => {
     const changes = [];
@@ -26,6 +27,9 @@ function watch() {
   };
   return {
     writes,
+    owner,
+    stamp,
+    skip: (ms) => now += ms,
     hold: (election, hold) => stalls.runs.note({ election, hold }),
     run: (ms) => pass(ms, false),
     block: (ms) => pass(ms, true),
@@ -66,4 +70,28 @@ Deno.test("the worker's last text is still expected if the thread blocks again b
   hold("job", { renewal: { ...RENEWAL, expected: ["claim", "sent"] } });
   block(3 * SECOND);
   assertEquals(writes[1].swaps.map(({ expected }) => expected), [writes[0].swaps[0].next, "claim", "sent"]);
+});
+
+Deno.test("a record without a lease gets one once the lead runs low, and keeps it for the rest of the block", () => {
+  const { hold, block, writes, owner } = watch();
+  hold("job", { renewal: { ...RENEWAL, lowLead: 400 } });
+  block(20 * SECOND);
+  assertEquals(writes.length, 0);
+  owner.left = 400;
+  block(SECOND);
+  assertEquals(writes.length, 1);
+  owner.left = 900;
+  block(6 * SECOND);
+  assertEquals(writes.length, 3);
+});
+
+Deno.test("the worker notes a block for the application's thread, but no pause of the process", () => {
+  const { run, block, skip, stamp } = watch();
+  run(5 * SECOND);
+  skip(MINUTE);
+  block(SECOND);
+  run(SECOND);
+  assertEquals(stamp.readBlock(), 0);
+  block(3 * SECOND);
+  assertEquals(stamp.readBlock(), 67 * SECOND);
 });

@@ -19,7 +19,17 @@ import type { Caller, StoreClient } from "./client.ts";
 import { lastFiring, retriableIn } from "./firing.ts";
 import type { StoreHealth } from "./health.ts";
 import { addName } from "./names.ts";
-import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, NO_RUN, parseJob } from "./record.ts";
+import {
+  formatJob,
+  isRunning,
+  isSameRun,
+  jobKey,
+  type JobRecord,
+  MISSED_AFTER,
+  NO_RUN,
+  parseJob,
+  type StoredLease,
+} from "./record.ts";
 
 /** How many unused claims are remembered. An older one is assumed never to turn up in the store. */
 const UNUSED_CLAIMS = 16;
@@ -179,14 +189,14 @@ export class RecordStore {
   }
 
   /**
-   * Returns how the witness's thread can renew the lease in `record`, which this member has written or is about to
-   * write. Returns undefined if that thread does not serve this store.
+   * Returns how the witness's thread can put `lease` into `record`, which this member has written or is about to write.
+   * Returns undefined if that thread does not serve this store, or the record may have no lease.
    */
-  renewalOf(record: JobRecord): Omit<LeaseRenewal, "period"> | undefined {
-    if (!this.#host.isWitness(this.#client.witness)) return undefined;
+  renewalOf(record: JobRecord, lease: StoredLease): Pick<LeaseRenewal, "key" | "expected" | "parts"> | undefined {
+    if (!this.#host.hasRecordLeases || !this.#host.isWitness(this.#client.witness)) return undefined;
     const text = formatJob(record);
     // Quotes within a string are escaped, so no error's message can match.
-    const [, before, after] = /^(.*"lease":\{[^}]*"renewals":)\d+(.*)$/su.exec(text)!;
+    const [, before, after] = /^(.*"lease":\{[^}]*"renewals":)\d+(.*)$/su.exec(formatJob({ ...record, lease }))!;
     const known = this.known!.text;
     const isOwn = known !== undefined && known !== text && showsRunOf(this.known!.record, record);
     return { key: this.#key, expected: isOwn ? [known, text] : [text], parts: [before!, after!] };

@@ -6,8 +6,16 @@
 
 import type { Clock } from "../../base/clock.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
-import type { JobRecord } from "../records/record.ts";
+import type { LeaseRenewal } from "../../ipc/run_hold.ts";
+import type { JobRecord, StoredLease } from "../records/record.ts";
 import type { RecordStore } from "../records/store.ts";
+
+/** A write of the run, and how the worker is to follow it. */
+interface Write extends Pick<LeaseRenewal, "period" | "lowLead"> {
+  readonly record: JobRecord;
+  /** The lease that the worker writes. It protects the run no less than the one in `record`, if that has any. */
+  readonly lease: StoredLease;
+}
 
 /** One run's hold, from the start of its work until its outcome is recorded. */
 export class WorkerHold {
@@ -17,8 +25,8 @@ export class WorkerHold {
   #isHeld = false;
   /** The run's time limit, in monotonic ms. */
   #limitAt: number | undefined;
-  /** The latest write, whether or not it is stored, if it has a lease. `period` is the ms between two renewals. */
-  #leased: { readonly record: JobRecord; readonly period: number } | undefined;
+  /** The latest write, whether or not it is stored. */
+  #write: Write | undefined;
 
   constructor(handle: ElectionHandle, store: RecordStore, clock: Clock) {
     this.#handle = handle;
@@ -33,9 +41,9 @@ export class WorkerHold {
     this.#tell();
   }
 
-  /** Call it before each write of the run is sent. The worker renews only what that write would store. */
-  noteWrite(record: JobRecord, period: number): void {
-    this.#leased = record.lease && { record, period };
+  /** Call it before each write of the run is sent. */
+  noteWrite(write: Write): void {
+    this.#write = write;
     if (this.#isHeld) this.#tell();
   }
 
@@ -45,11 +53,11 @@ export class WorkerHold {
   }
 
   #tell(): void {
-    const leased = this.#leased;
-    const write = leased && this.#store.renewalOf(leased.record);
+    const { record, lease, period, lowLead } = this.#write!;
+    const texts = this.#store.renewalOf(record, lease);
     this.#handle.holdRun({
       timeLeft: this.#limitAt === undefined ? undefined : this.#limitAt - this.#clock.now(),
-      renewal: write && { ...write, period: leased.period },
+      renewal: texts && { ...texts, period, lowLead },
     });
   }
 }

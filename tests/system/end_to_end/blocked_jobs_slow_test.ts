@@ -43,6 +43,25 @@ Deno.test("a blocked run keeps its job, while the member's other lead moves", as
   assertEquals([seen, scene.hasRivalRun()], [[false, true, false], false]);
 });
 
+Deno.test("a blocked run keeps its job although its lead ends, because the other voters are paused", async () => {
+  await using scene = stage();
+  const { member } = scene;
+  await until("it leads", () => member.isLeader());
+  const seen = [];
+  await runOnce(member, "migration", async ({ signal, token }) => {
+    const rivals = [scene.startRival(), scene.startRival()];
+    await until("the rivals vote", () => member.quorum().reachable === 3);
+    block(2 * OPTIONS.stallTimeout);
+    for (const rival of rivals) rival.signal("SIGSTOP");
+    block(2 * OPTIONS.timeout);
+    for (const rival of rivals) rival.signal("SIGCONT");
+    block(3 * OPTIONS.timeout);
+    await sleep(OPTIONS.timeout);
+    seen.push(signal.aborted, member.elections()["job:migration"]?.token === token);
+  });
+  assertEquals([seen, scene.hasRivalRun()], [[false, false], false]);
+});
+
 Deno.test("a blocked run loses its job at its time limit", async () => {
   await using scene = stage();
   const { member } = scene;
