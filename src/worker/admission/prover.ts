@@ -32,10 +32,14 @@ const WAITING_TIMEOUTS = 2;
 export class Prover {
   readonly #trouble: TroubleLog;
   readonly #link: AdmissionLink;
+  /** Whether proofs are for the check in `start_check.ts`, and not for this member's own admission. */
+  readonly #isAskedByStarters: boolean;
   #boot: Boot;
   #formerBoots: readonly Boot[] = [];
-  /** The addresses of the members that have asked for a proof and wait for the nonce to be written. */
-  readonly #askers = new Map<string, true>();
+  /** The boots of the members that have asked for a proof and wait for the nonce to be written, by address. */
+  #askers = new Map<string, Boot>();
+  /** Those that had asked before `#nonce` was stored. */
+  #served: ReadonlyMap<string, Boot> = new Map();
   /** When each address last asked for a proof. */
   readonly #askedAt = new Map<string, number>();
   #nonce = "";
@@ -48,7 +52,8 @@ export class Prover {
   /** Whether a peer refused the nonce that was stored before `#nonce`. */
   #wasRefusedBefore = false;
 
-  constructor(link: AdmissionLink) {
+  constructor(link: AdmissionLink, isAskedByStarters: boolean) {
+    this.#isAskedByStarters = isAskedByStarters;
     this.#link = link;
     this.#trouble = new TroubleLog(link.log, "admission");
     this.#boot = link.member.context.config.boot;
@@ -79,14 +84,16 @@ export class Prover {
   }
 
   /** Answers a member that asks for a proof. */
-  answer(address: string): void {
+  answer(address: string, from: Boot): void {
     const { member } = this.#link;
     const { config } = member.context;
     const now = this.#link.now();
     remember(this.#askedAt, LIMITS.waitingProcesses, address, now);
-    if (now < this.#servesUntil) return this.#tell(address, "stored", this.#nonce);
+    // A member that checks its start may run on a copy that was made a moment ago, and has the last nonce.
+    const isFresh = !this.#isAskedByStarters || this.#served.get(address) === from;
+    if (now < this.#servesUntil && isFresh) return this.#tell(address, "stored", this.#nonce);
     if (this.#formerBoots.length > 0) this.#tell(address, "unstored", "");
-    remember(this.#askers, LIMITS.waitingProcesses, address, true);
+    remember(this.#askers, LIMITS.waitingProcesses, address, from);
     if (!this.#writes.begin(now, WRITE_TIMEOUTS * config.timeout)) return;
     // The nonce must not choose its key, because the seed of a memory network does not repeat the nonce.
     const words = [0, 1].map((index) => hashOf(`${index} ${config.seed} ${config.address} ${now}`));
@@ -107,6 +114,7 @@ export class Prover {
     if (isStored) {
       this.#wasRefusedBefore = this.#refused === this.#nonce;
       this.#nonce = nonce;
+      this.#served = this.#askers;
       this.#servesUntil = now + NONCE_SERVES * timeout;
       this.#trouble.recover(now, "This member has written its nonce, and can join its peers");
     } else if (this.#failures >= FAILED_NONCES && !this.#link.member.witness!.hasQuorum) {
@@ -114,7 +122,7 @@ export class Prover {
       this.#trouble.fail(now, { text, fields: { reason: error } });
     }
     for (const address of this.#askers.keys()) this.#tell(address, isStored ? "stored" : "unstored", nonce);
-    this.#askers.clear();
+    this.#askers = new Map();
   }
 
   /**

@@ -20,8 +20,6 @@ const SECOND = 1000;
 const OUTAGE = 15 * SECOND;
 /** The time between two looks at the leaders. */
 const LOOK = 100;
-/** A copy must hold no nonce that its peers still give out. */
-const MIN_COPY_AGE = 11 * SECOND;
 /** How long a check may take, with slow stores and lost datagrams. */
 const MAX_CHECK = 11 * SECOND;
 
@@ -98,8 +96,8 @@ class CopyScene {
   /** Starts members on one copy, beside the cluster or in place of some of its members, and then repairs that. */
   async #round(): Promise<void> {
     const random = this.#random;
+    if (random.chance(0.3)) await this.#deploy();
     const copy: Texts = random.chance(0.2) ? new Map() : new Map(this.#original);
-    await this.#pass(MIN_COPY_AGE);
     if (random.chance(0.3)) await this.#deploy();
     const isStaging = random.chance(0.5);
     // Members that are no longer listed, or most of them on the copy, would leave nobody to check against.

@@ -3,13 +3,16 @@
 import { assert, assertEquals, assertInstanceOf, assertLess, assertMatch } from "@std/assert";
 import { WitnessError } from "../../../src/base/errors.ts";
 import { quiet } from "../../../support/harness/members.ts";
-import { CLUSTER, settled, TIMEOUT } from "./fleet.ts";
+import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const secret = "the same secret in both environments";
 
 async function copyOf(scene) {
   const copy = scene.network.witness();
-  await copy.swap(CLUSTER, undefined, await scene.operate((witness) => witness.read(CLUSTER)));
+  for (const key of [CLUSTER, ...Array.from({ length: 64 }, (_, index) => `${CLUSTER}-admission-${index}`)]) {
+    const text = await scene.operate((witness) => witness.read(key));
+    if (text !== undefined) await copy.swap(key, undefined, text);
+  }
   return copy;
 }
 
@@ -58,4 +61,41 @@ Deno.test("peers that cannot write a nonce let a newcomer join at once, and do n
     await scene.run(2 * TIMEOUT);
   }
   assertEquals(scene.warnings, []);
+});
+
+Deno.test("a copy that has the nonces of a start a moment ago fails too", async () => {
+  await using scene = await settled(2, { secret });
+  const peers = scene.members().map(({ source }) => source);
+  scene.start();
+  await scene.run(TIMEOUT);
+  const staging = stage(scene, await copyOf(scene), peers);
+  await scene.run(TIMEOUT);
+  assertInstanceOf(staging.failure, WitnessError);
+});
+
+Deno.test("a peer whose store hangs delays a newcomer by about a timeout, and can hand over to it", async () => {
+  await using scene = fleet({ secret, outage: 15 * TIMEOUT });
+  let passes = true;
+  const old = scene.start({ witness: scene.through(() => passes) });
+  await scene.until(() => old.isLeader());
+  passes = false;
+  const fresh = scene.start();
+  await scene.until(() => fresh.leader(), 1.5 * TIMEOUT);
+  await scene.run(2 * TIMEOUT);
+  await scene.close([old]);
+  await scene.until(() => fresh.isLeader(), TIMEOUT);
+});
+
+Deno.test("members that start beside an unlisted copy with a quorum elect no second leader", async () => {
+  await using scene = await settled(3, { secret });
+  const peers = scene.members().map(({ source }) => source);
+  await scene.close(scene.members());
+  const staging = stage(scene, await copyOf(scene), peers);
+  await scene.network.until(() => staging.isLeader());
+  await scene.network.advance(20 * TIMEOUT);
+  const members = [staging, ...peers.map((source) => scene.start({ source }))];
+  for (let look = 0; look < 50; look++) {
+    await scene.network.advance(100);
+    assertLess(members.filter((member) => member.isLeader()).length, 2);
+  }
 });
