@@ -9,6 +9,7 @@ import { formatRecord } from "../../src/wire/record_text.ts";
 import { redis } from "../../src/witness/mod.ts";
 import { quiet } from "../../support/harness/members.ts";
 import { DURABLE_REDIS, startRedis } from "../../support/harness/servers.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { loadRelease, whyNoHistory } from "../package/releases/history.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 
@@ -51,11 +52,13 @@ for (
       }
       await server.stop();
       await server.start();
-      await eventually(() => store("billing", textOf({ outage: HOUR, notice: true })));
-      const change = () => store("billing", textOf({ outage: HOUR, version: 2 }));
+      await eventually(() => store("billing", textOf({ outage: HOUR, version: 2, notice: true })));
+      const change = () => store("billing", textOf({ outage: HOUR }));
       if (!isHeld) return assertEquals(await change(), true);
       await assertRejects(change, Error, "has just started from a snapshot");
-      assertEquals(await store("billing", textOf({ outage: HOUR, sets: [] })), true);
+      for (const other of [{ version: 2, ended: ["1"] }, { sets: [] }]) {
+        assertEquals(await store("billing", textOf({ outage: HOUR, ...other })), true);
+      }
       for (const text of ["claimed", "done"]) assertEquals(await store("billing/jobs/a", text), true);
       await eventually(() => store("billing", textOf({ outage: 2000 })));
     },
@@ -74,16 +77,24 @@ await serverTest(
     {
       await using before = new old.Democracy({ ...OPTIONS, witness: old.redis(server.url, driver), isolation: "none" });
       await old.runOnce(before, ...job("first"));
+      const { promise: isOver, resolve: end } = Promise.withResolvers();
+      const running = old.runOnce(before, "running", () => (runs.push("running"), isOver));
+      await until("the old member runs it", () => runs.length === 2);
+      await using waiter = new Democracy({ ...OPTIONS, witness: redis(server.url, driver) });
+      const waiting = runOnce(waiter, ...job("running"));
+      await until("the new member waits", () => Boolean(waiter.elections()["job:running"]));
+      end();
+      await Promise.all([running, waiting]);
     }
     await using member = new Democracy({ ...OPTIONS, witness: redis(server.url, driver) });
     await runOnce(member, ...job("first"));
     const { message } = await assertRejects(() => runOnce(member, ...job("second")), JobError);
     assertMatch(message, /^Cannot run the job "second" once: its Redis evicts/u);
-    assertEquals(runs, ["first"]);
+    assertEquals(runs, ["first", "running"]);
     using client = connect(server.url);
     await client.config(.../CONFIG (SET [\w-]+ [\w-]+)/u.exec(message)[1].split(" "));
     for (const name of ["first", "second"]) await runOnce(member, ...job(name));
-    assertEquals(runs, ["first", "second"]);
+    assertEquals(runs, ["first", "running", "second"]);
   },
   await whyNoHistory(),
 );
