@@ -22,7 +22,8 @@ const NEEDS_NAME =
   `environment, ${KEEP_PROGRESS}`;
 const UNCLAIMED =
   "this election or shard has a progress that was saved without a name. In the loop that has saved it, " +
-  `${KEEP_PROGRESS}. Once that loop has committed a transaction, other cursors can have names of their own`;
+  `${KEEP_PROGRESS}. Other names work once a transaction with that name has committed. If that loop is idle or gone, ` +
+  "commit an empty one before the other loops start";
 
 /** Throws unless the holder can take this value of the option `name`. */
 export function checkName(name: unknown, { kind }: FenceHolder): void {

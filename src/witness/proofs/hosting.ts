@@ -70,7 +70,7 @@ export function platformVariable(): string | undefined {
  */
 export function hostingVariable(): string | undefined {
   const found = platformVariable();
-  if (found === undefined || TEST_VARIABLES.some(optionalVariable) || hasControllingTerminal()) return undefined;
+  if (found === undefined || TEST_VARIABLES.some(isSwitchedOn) || hasControllingTerminal()) return undefined;
   // The streams show the terminal of a detached child, and that of a process which cannot open its controlling
   // terminal. Fly gives each service the machine's console as its input, so the input shows nothing there.
   const streams = optionalVariable(FLY) ? [1, 2] : [0, 1, 2];
@@ -85,4 +85,8 @@ export function hasControllingTerminal(): boolean {
     closeSync(openSync(CONTROLLING_TERMINAL, constants.O_RDONLY | constants.O_NONBLOCK));
     return true;
   }) ?? false;
+}
+
+function isSwitchedOn(variable: string): boolean {
+  return !["", "false"].includes(optionalVariable(variable)?.toLowerCase() ?? "");
 }

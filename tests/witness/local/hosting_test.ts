@@ -26,7 +26,12 @@ test("each platform's variable refuses the member, with the cause and both ways 
   const variables = "KUBERNETES_SERVICE_HOST ECS_CONTAINER_METADATA_URI_V4 K_SERVICE DYNO FLY_MACHINE_ID " +
     "CLOUD_RUN_JOB CLOUD_RUN_WORKER_POOL RAILWAY_REPLICA_ID RENDER_INSTANCE_ID CONTAINER_APP_REPLICA_NAME";
   for (const variable of variables.split(" ")) {
-    using _platform = hosted({ [variable]: "1", CI: "true", JENKINS_URL: "http://127.0.0.1:1" });
+    using _platform = hosted({
+      [variable]: "1",
+      CI: "true",
+      GITHUB_ACTIONS: "false",
+      JENKINS_URL: "http://127.0.0.1:1",
+    });
     const { message } = await assertRejects(() => warningsOfStart(), WitnessError, `${variable} is set`);
     assertMatch(message, /own leader.*set "directory" to "~\/.local\/state\/democracy".*a database.*stop all members/u);
   }
