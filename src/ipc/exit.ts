@@ -6,9 +6,9 @@
  */
 
 /**
- * A write for a running job that the application's thread cannot make, because it exits or is blocked. An earlier write
- * may be in flight, so the stored text is not certain. `swaps` has a compare-and-swap for each possible text, and they
- * are tried in order until one succeeds.
+ * A write for a running job that must reach the store before the process exits. An earlier write may be in flight, so
+ * the stored text is not certain. `swaps` has a compare-and-swap for each possible text, oldest first, and they are
+ * tried until one succeeds.
  */
 export interface LastWrite {
   readonly key: string;

@@ -5,21 +5,25 @@
  * @module
  */
 
-/** The write that adds or renews the lease in a job's record, which must be in the witness's store. */
+/** How to add or renew the lease in a job's record, which must be in the witness's store. */
 export interface LeaseRenewal {
   readonly key: string;
-  /** The texts that the store may hold, because a write of the application's thread may be in flight. */
-  readonly expected: readonly string[];
-  /** The next text is these two, with a number between them that no earlier renewal has had. */
-  readonly parts: readonly [before: string, after: string];
-  /** The ms between two renewals. */
+  /** The values that the record's field `last` has while it shows this run in progress. */
+  readonly run: Readonly<Record<string, unknown>>;
+  /** The fields that give a lease to a record that has none. Only the election's winner may take that lease over. */
+  readonly firstLease: Readonly<Record<string, unknown>>;
+}
+
+/** When the worker is to send a run's renewals. Times are in ms. */
+export interface RenewalPace {
+  /** The time between two renewals. */
   readonly period: number;
-  /** Set if the record has no lease yet. It needs one once no more than these ms are left of the job's lead. */
-  readonly lowLead?: number;
+  /** Set if the record has no lease. It needs one once no more than this is left of the job's lead. */
+  readonly lowLead: number | undefined;
 }
 
 /** A run in progress. */
-export interface RunHold {
+export interface RunHold extends RenewalPace {
   /** The ms until its `timeLimit`, if it has one. */
   readonly timeLeft: number | undefined;
   readonly renewal: LeaseRenewal | undefined;

@@ -7,6 +7,7 @@
 
 import type { LastWrite } from "../ipc/exit.ts";
 import type { RelayAnswer, RelayCall, StoreWarning } from "../ipc/protocol.ts";
+import type { LeaseRenewal } from "../ipc/run_hold.ts";
 import type { ThreadRecipe } from "../contracts/thread_wiring.ts";
 
 /**
@@ -18,7 +19,7 @@ export type ThreadRequest =
   | { readonly type: "join"; readonly cluster: string; readonly timeout: number; readonly need: "lasting" | "passing" }
   | { readonly type: "leave" }
   | { readonly type: "exit"; readonly writes: readonly LastWrite[] }
-  | { readonly type: "renew"; readonly writes: readonly LastWrite[] }
+  | { readonly type: "renew"; readonly renewal: LeaseRenewal }
   | ThreadCall;
 
 /**

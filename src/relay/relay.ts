@@ -79,7 +79,7 @@ export class WitnessRelay {
   }
 
   /**
-   * Makes the writes of an exiting or blocked application, and then passes on the record's text like `peek`. It passes undefined
+   * Makes the last writes of an exiting process, and then passes on the record's text like `peek`. It passes undefined
    * if the store has refused a write.
    */
   finish(writes: readonly LastWrite[], answer: (text: string | undefined) => void): void {
@@ -91,6 +91,16 @@ export class WitnessRelay {
       return stored.includes(false) ? undefined : store.read(this.#key);
     };
     this.#run("swap", use, answer, () => answer(undefined));
+  }
+
+  /** Tries once to replace a key's text by what `change` makes of it, unless that is undefined. Reports nothing. */
+  update(key: string, change: (text: string | undefined) => string | undefined): void {
+    const use = async (store: CheckedStore): Promise<void> => {
+      const text = await store.read(key);
+      const next = change(text);
+      if (next !== undefined) await store.swap(key, text, next);
+    };
+    this.#run("swap", use, () => {}, () => {});
   }
 
   /** Abandons all calls. */

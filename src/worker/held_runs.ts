@@ -10,29 +10,24 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import type { LastWrite } from "../ipc/exit.ts";
-import type { LeaseRenewal, RunCommand } from "../ipc/run_hold.ts";
+import type { LeaseRenewal, RunCommand, RunHold } from "../ipc/run_hold.ts";
 
 /** How long one block may last before a run without a `timeLimit` loses its job. */
 const MAX_BLOCK = 900_000;
-/** How many of its own renewals the worker expects to find. It learns of none whether it was stored. */
-const MAX_OWN_TEXTS = 4;
 
 /** What the held runs need of the loop. */
 export interface RunOwner {
   /** Returns the ms that are left of this member's lease in an election. */
   leadLeft(election: string): number;
-  /** Gives writes to the witness's thread. */
-  write(writes: readonly LastWrite[]): void;
+  /** Gives a renewal to the witness's thread. */
+  renew(renewal: LeaseRenewal): void;
 }
 
 /** Times are in monotonic ms. */
-interface HeldRun {
+interface HeldRun extends RunHold {
   readonly limitAt: number | undefined;
-  readonly renewal: LeaseRenewal | undefined;
-  renewedAt: number;
-  /** The texts of the worker's own renewals, latest first. */
-  ownTexts: readonly string[];
+  /** When the worker last sent a renewal since the application's thread has written the record, if it has. */
+  renewedAt?: number;
 }
 
 /** One member's runs in progress. `blockedFor` is the ms since the application's thread last made progress. */
@@ -53,11 +48,8 @@ export class HeldRuns {
       this.#runs.delete(election);
       return;
     }
-    const now = this.#clock.now();
-    const limitAt = hold.timeLeft === undefined ? undefined : now + hold.timeLeft;
-    // The thread may block again before its write has replaced the worker's last text.
-    const { ownTexts = [], renewedAt = -Infinity } = this.#runs.get(election) ?? {};
-    this.#runs.set(election, { limitAt, renewal: hold.renewal, renewedAt, ownTexts });
+    const limitAt = hold.timeLeft === undefined ? undefined : this.#clock.now() + hold.timeLeft;
+    this.#runs.set(election, { ...hold, limitAt });
   }
 
   /** Returns the elections whose leads a stalled member keeps. */
@@ -65,25 +57,17 @@ export class HeldRuns {
     return [...this.#runs].filter(([, run]) => this.#isHeld(run, blockedFor)).map(([election]) => election);
   }
 
-  /** Sends the writes that are due, and that the application's thread has missed. */
+  /** Sends the renewals that are due, and that the application's thread has missed. */
   renew(blockedFor: number): void {
     const now = this.#clock.now();
-    const writes: LastWrite[] = [];
     for (const [election, run] of this.#runs) {
-      if (run.renewal === undefined || !this.#isHeld(run, blockedFor)) continue;
-      const { key, expected, parts, period, lowLead } = run.renewal;
-      const isNeeded = lowLead === undefined
-        ? blockedFor >= period
-        : run.ownTexts.length > 0 || this.#owner.leadLeft(election) <= lowLead;
-      if (!isNeeded || now - run.renewedAt < period) continue;
-      // The application's thread counts its renewals from 1. If it could repeat one of these texts, it would take that
-      // text for its own write, and count its lease from too late.
-      const next = parts.join(String(Math.floor(this.#clock.wall())));
-      writes.push({ key, swaps: [...run.ownTexts, ...expected].map((text) => ({ expected: text, next })) });
+      const { renewal, period, lowLead, renewedAt } = run;
+      const isFirstDue = lowLead === undefined ? blockedFor >= period : this.#owner.leadLeft(election) <= lowLead;
+      const isDue = renewedAt === undefined ? isFirstDue : now - renewedAt >= period;
+      if (renewal === undefined || !isDue || !this.#isHeld(run, blockedFor)) continue;
       run.renewedAt = now;
-      run.ownTexts = [next, ...run.ownTexts].slice(0, MAX_OWN_TEXTS);
+      this.#owner.renew(renewal);
     }
-    if (writes.length > 0) this.#owner.write(writes);
   }
 
   #isHeld({ limitAt }: HeldRun, blockedFor: number): boolean {

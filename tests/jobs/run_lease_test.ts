@@ -18,7 +18,7 @@ function claiming(token = null) {
   const lead = { token, left: 900, view: { remaining: () => lead.token === null ? 0 : lead.left } };
   const settings = { interval: 100, timeout: 1000, drift: 0.1 };
   const host = { clock, settings, waits: { pollDelay: (ms) => ms }, hasRecordLeases: true, lastBlock: () => 0 };
-  const store = { propose: (_, record) => write(record), amend: write, withdraw() {} };
+  const store = { propose: (_, record) => write(record), amend: write, withdraw() {}, renewalOf() {} };
   const run = new RunLease({ host, store, health: { latency }, warn() {} }, lead, token, false);
   const pass = (ms) => clock.run(ms, () => {});
   /** Answers the oldest write, and returns the lease in it. */

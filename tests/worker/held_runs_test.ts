@@ -6,13 +6,13 @@ import { ClockOffset } from "../../src/worker/clock_offset.ts";
 import { StallWatch } from "../../src/worker/stall_watch.ts";
 
 const [SECOND, MINUTE] = [1000, 60_000];
-const RENEWAL = { key: "job", expected: ["claim"], parts: ["<", ">"], period: 3 * SECOND };
+const RENEWING = { renewal: { key: "job" }, period: 3 * SECOND };
 
 function watch() {
   let now = 0;
   const [stamp, writes] = [new Stamp(), []];
-  const owner = { left: 900, leadLeft: () => owner.left, write: (each) => writes.push(...each) };
-  const clock = { now: () => now, wall: () => 1e12 + now };
+  const owner = { left: 900, leadLeft: () => owner.left, renew: () => writes.push(now / SECOND) };
+  const clock = { now: () => now };
   const stalls = new StallWatch(stamp, new ClockOffset(0, 0), clock, 10 * SECOND, owner);
   /** Returns each change of the stall, with its time in seconds. */
   const pass = (ms, isBlocked) => {
@@ -47,34 +47,17 @@ Deno.test("a run keeps its lead until its time limit, which counts from its star
   assertEquals(run(SECOND), [[2501, undefined]]);
 });
 
-Deno.test("a lease in the record is renewed only during a block, each time with a new text, and as long as the lead", () => {
+Deno.test("a lease in the record is renewed only during a block, and only as long as the lead is kept", () => {
   const { hold, run, block, writes } = watch();
-  hold("job", { timeLeft: MINUTE, renewal: RENEWAL });
+  hold("job", { timeLeft: 45 * SECOND, ...RENEWING });
   run(30 * SECOND);
-  assertEquals(writes, []);
-  block(6 * SECOND);
-  const [first, second] = ["<1000000033000>", "<1000000036000>"];
-  assertEquals(writes.map(({ swaps }) => swaps), [
-    [{ expected: "claim", next: first }],
-    [{ expected: first, next: second }, { expected: "claim", next: second }],
-  ]);
   block(5 * MINUTE);
-  assertEquals([writes.length, writes.at(-1).swaps.length], [10, 5]);
-});
-
-Deno.test("the worker's last text is still expected if the thread blocks again before its own write is through", () => {
-  const { hold, run, block, writes } = watch();
-  hold("job", { renewal: RENEWAL });
-  block(3 * SECOND);
-  run(SECOND);
-  hold("job", { renewal: { ...RENEWAL, expected: ["claim", "sent"] } });
-  block(3 * SECOND);
-  assertEquals(writes[1].swaps.map(({ expected }) => expected), [writes[0].swaps[0].next, "claim", "sent"]);
+  assertEquals(writes, [33, 36, 39, 42, 45]);
 });
 
 Deno.test("a record without a lease gets one once the lead runs low, and keeps it for the rest of the block", () => {
   const { hold, block, writes, owner } = watch();
-  hold("job", { renewal: { ...RENEWAL, lowLead: 400 } });
+  hold("job", { ...RENEWING, lowLead: 400 });
   block(20 * SECOND);
   assertEquals(writes.length, 0);
   owner.left = 400;

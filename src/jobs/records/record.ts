@@ -208,13 +208,17 @@ export function jobKey(cluster: string, name?: string): string {
 
 /** Returns a record's text. The fields always come in the same order, because writes compare whole texts. */
 export function formatJob(record: JobRecord): string {
-  const format = record.plan !== null && record.lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
-  const json: Record<string, unknown> = { [JOB_FIELD]: format };
+  const json = formatFieldOf(record);
   for (const name in JOB_CHECKS) {
     const value = record[name as keyof JobRecord];
     if (value !== undefined) json[name] = value;
   }
   return JSON.stringify(json);
+}
+
+/** Returns a new object with the field that gives the format of a record's text. */
+export function formatFieldOf({ plan, lease }: JobRecord): Record<string, unknown> {
+  return { [JOB_FIELD]: plan !== null && lease !== undefined ? LEASED_FORMAT : JOB_FORMAT };
 }
 
 /** Whether a stored value is a {@linkcode RunInfo}. */

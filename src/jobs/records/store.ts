@@ -20,6 +20,7 @@ import { lastFiring, retriableIn } from "./firing.ts";
 import type { StoreHealth } from "./health.ts";
 import { addName } from "./names.ts";
 import {
+  formatFieldOf,
   formatJob,
   isRunning,
   isSameRun,
@@ -189,17 +190,14 @@ export class RecordStore {
   }
 
   /**
-   * Returns how the witness's thread can put `lease` into `record`, which this member has written or is about to write.
-   * Returns undefined if that thread does not serve this store, or the record may have no lease.
+   * Returns how the witness's thread can keep up a lease for the run in `record`, which it adds as `lease` if there is
+   * none. Returns undefined if that thread does not serve this store, or the record may have no lease.
    */
-  renewalOf(record: JobRecord, lease: StoredLease): Pick<LeaseRenewal, "key" | "expected" | "parts"> | undefined {
+  renewalOf(record: JobRecord, lease: StoredLease): LeaseRenewal | undefined {
     if (!this.#host.hasRecordLeases || !this.#host.isWitness(this.#client.witness)) return undefined;
-    const text = formatJob(record);
-    // Quotes within a string are escaped, so no error's message can match.
-    const [, before, after] = /^(.*"lease":\{[^}]*"renewals":)\d+(.*)$/su.exec(formatJob({ ...record, lease }))!;
-    const known = this.known!.text;
-    const isOwn = known !== undefined && known !== text && showsRunOf(this.known!.record, record);
-    return { key: this.#key, expected: isOwn ? [known, text] : [text], parts: [before!, after!] };
+    const { runner, token, at, attempt, startedAt, outcome } = record.last!;
+    const run = { runner, token, at, attempt, startedAt, outcome };
+    return { key: this.#key, run, firstLease: { ...formatFieldOf({ ...record, lease }), lease } };
   }
 
   async #put(base: Version, next: string, caller: Caller): Promise<Version> {

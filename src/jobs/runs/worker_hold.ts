@@ -6,31 +6,22 @@
 
 import type { Clock } from "../../base/clock.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
-import type { LeaseRenewal } from "../../ipc/run_hold.ts";
-import type { JobRecord, StoredLease } from "../records/record.ts";
-import type { RecordStore } from "../records/store.ts";
+import type { LeaseRenewal, RenewalPace } from "../../ipc/run_hold.ts";
 
-/** A write of the run, and how the worker is to follow it. */
-interface Write extends Pick<LeaseRenewal, "period" | "lowLead"> {
-  readonly record: JobRecord;
-  /** The lease that the worker writes. It protects the run no less than the one in `record`, if that has any. */
-  readonly lease: StoredLease;
-}
+/** How the worker is to follow the run's latest write. */
+type Renewing = RenewalPace & { readonly renewal: LeaseRenewal | undefined };
 
 /** One run's hold, from the start of its work until its outcome is recorded. */
 export class WorkerHold {
   readonly #handle: ElectionHandle;
-  readonly #store: RecordStore;
   readonly #clock: Clock;
   #isHeld = false;
   /** The run's time limit, in monotonic ms. */
   #limitAt: number | undefined;
-  /** The latest write, whether or not it is stored. */
-  #write: Write | undefined;
+  #renewing: Renewing | undefined;
 
-  constructor(handle: ElectionHandle, store: RecordStore, clock: Clock) {
+  constructor(handle: ElectionHandle, clock: Clock) {
     this.#handle = handle;
-    this.#store = store;
     this.#clock = clock;
   }
 
@@ -42,8 +33,8 @@ export class WorkerHold {
   }
 
   /** Call it before each write of the run is sent. */
-  noteWrite(write: Write): void {
-    this.#write = write;
+  noteWrite(renewing: Renewing): void {
+    this.#renewing = renewing;
     if (this.#isHeld) this.#tell();
   }
 
@@ -53,11 +44,7 @@ export class WorkerHold {
   }
 
   #tell(): void {
-    const { record, lease, period, lowLead } = this.#write!;
-    const texts = this.#store.renewalOf(record, lease);
-    this.#handle.holdRun({
-      timeLeft: this.#limitAt === undefined ? undefined : this.#limitAt - this.#clock.now(),
-      renewal: texts && { ...texts, period, lowLead },
-    });
+    const timeLeft = this.#limitAt === undefined ? undefined : this.#limitAt - this.#clock.now();
+    this.#handle.holdRun({ ...this.#renewing!, timeLeft });
   }
 }

@@ -12,6 +12,7 @@ import type { ThreadAnswer, ThreadCall, ThreadCommand, ThreadReport } from "../m
 import type { ThreadRecipe } from "../../contracts/thread_wiring.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { WitnessRelay } from "../relay.ts";
+import { renewed } from "./renewal.ts";
 
 const ELSEWHERE = "the main thread is blocked, and the witness's thread connects to another address or database";
 
@@ -69,7 +70,7 @@ export function serveWitness<Store>(
     } else if (request.type === "exit") {
       member!.relay.finish(request.writes, (record) => port.post({ type: "exit", guest, record }));
     } else if (request.type === "renew") {
-      member!.relay.finish(request.writes, () => {});
+      member!.relay.update(request.renewal.key, (text) => renewed(text, request.renewal, SYSTEM_CLOCK.wall()));
     } else {
       const reply: Reply = (found) => port.post({ type: "answer", guest, call: request, ...found });
       const error = request.destination === undefined ? undefined : await checkDestination(witness, member!, request);

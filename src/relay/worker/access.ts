@@ -17,6 +17,7 @@ import type { Log } from "../../base/log/events.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { localPorts, type Port, portOf } from "../../ipc/port.ts";
 import type { StoreWarning } from "../../ipc/protocol.ts";
+import type { LeaseRenewal } from "../../ipc/run_hold.ts";
 import type { ThreadAnswer, ThreadCall, ThreadReply, ThreadRequest } from "../messages.ts";
 import type { ThreadWiring } from "../../contracts/thread_wiring.ts";
 import { ThreadKeeper } from "./keeper.ts";
@@ -120,10 +121,10 @@ export class ThreadAccess {
     this.#port!.post({ type: "exit", writes });
   }
 
-  /** Joins the thread and gives it the renewals of blocked runs. They get no answer. */
-  renew(writes: readonly LastWrite[]): void {
+  /** Joins the thread and gives it the renewal of a blocked run, which gets no answer. */
+  renew(renewal: LeaseRenewal): void {
     this.need();
-    if (this.takesCalls) this.#port!.post({ type: "renew", writes });
+    if (this.takesCalls) this.#port!.post({ type: "renew", renewal });
   }
 
   close(): void {
