@@ -43,3 +43,35 @@ Deno.test("former boots that were never admitted admit nobody", () => {
   prover.reboot(STRANGER);
   assertEquals([ping(STRANGER), passed, ping(STRANGER)], [false, [], false]);
 });
+
+/** A starting member's gate, which has asked `FIRST` for a proof, and what it tells its check. */
+function starting() {
+  const told = [];
+  const check = {
+    stanceOn: () => "hold",
+    noteAdmission: () => told.push("in"),
+    noteOtherStore: () => told.push("other"),
+  };
+  const member = { membership: { byBoot: new Map() }, context: { voters: {}, config: { interval: 200, timeout: 0 } } };
+  const gate = new AdmissionGate({ member, now: () => 0, send() {}, call() {} }, () => {}, check);
+  gate.admits({ from: FIRST, payload: { kind: "ping" } }, "peer");
+  return { gate, told };
+}
+
+Deno.test("a peer that names its former boots does not end a starting member's check, but a failed write does", () => {
+  const { gate, told } = starting();
+  gate.takeProof(FIRST, { step: "unstored", nonce: "", formerBoots: [SECOND] });
+  assertEquals(told, []);
+  gate.takeProof(FIRST, { step: "unstored", nonce: "01", formerBoots: [SECOND] });
+  assertEquals(told, ["in"]);
+});
+
+Deno.test("a starting member needs two different missing nonces to tell another store", () => {
+  const { gate, told } = starting();
+  const counts = ["01", "01", "02"].map((nonce) => {
+    gate.takeProof(FIRST, { step: "stored", nonce, formerBoots: [] });
+    gate.takeResult({ sender: FIRST, nonce, outcome: "missing" });
+    return told.length;
+  });
+  assertEquals(counts, [0, 0, 1]);
+});

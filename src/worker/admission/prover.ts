@@ -36,10 +36,10 @@ export class Prover {
   readonly #isAskedByStarters: boolean;
   #boot: Boot;
   #formerBoots: readonly Boot[] = [];
-  /** The boots of the members that have asked for a proof and wait for the nonce to be written, by address. */
-  #askers = new Map<string, Boot>();
-  /** Those that had asked before `#nonce` was stored. */
-  #served: ReadonlyMap<string, Boot> = new Map();
+  /** The addresses of the members that have asked for a proof and wait for the nonce to be written. */
+  readonly #askers = new Map<string, true>();
+  /** For each process that has asked, the nonce that was in use at its first request. */
+  readonly #staleNonces = new Map<Boot, string>();
   /** When each address last asked for a proof. */
   readonly #askedAt = new Map<string, number>();
   #nonce = "";
@@ -90,10 +90,12 @@ export class Prover {
     const now = this.#link.now();
     remember(this.#askedAt, LIMITS.waitingProcesses, address, now);
     // A member that checks its start may run on a copy that was made a moment ago, and has the last nonce.
-    const isFresh = !this.#isAskedByStarters || this.#served.get(address) === from;
+    const stale = this.#staleNonces.get(from) ?? this.#nonce;
+    remember(this.#staleNonces, LIMITS.waitingProcesses, from, stale);
+    const isFresh = !this.#isAskedByStarters || stale !== this.#nonce;
     if (now < this.#servesUntil && isFresh) return this.#tell(address, "stored", this.#nonce);
     if (this.#formerBoots.length > 0) this.#tell(address, "unstored", "");
-    remember(this.#askers, LIMITS.waitingProcesses, address, from);
+    remember(this.#askers, LIMITS.waitingProcesses, address, true);
     if (!this.#writes.begin(now, WRITE_TIMEOUTS * config.timeout)) return;
     // The nonce must not choose its key, because the seed of a memory network does not repeat the nonce.
     const words = [0, 1].map((index) => hashOf(`${index} ${config.seed} ${config.address} ${now}`));
@@ -114,7 +116,6 @@ export class Prover {
     if (isStored) {
       this.#wasRefusedBefore = this.#refused === this.#nonce;
       this.#nonce = nonce;
-      this.#served = this.#askers;
       this.#servesUntil = now + NONCE_SERVES * timeout;
       this.#trouble.recover(now, "This member has written its nonce, and can join its peers");
     } else if (this.#failures >= FAILED_NONCES && !this.#link.member.witness!.hasQuorum) {
@@ -122,7 +123,7 @@ export class Prover {
       this.#trouble.fail(now, { text, fields: { reason: error } });
     }
     for (const address of this.#askers.keys()) this.#tell(address, isStored ? "stored" : "unstored", nonce);
-    this.#askers = new Map();
+    this.#askers.clear();
   }
 
   /**

@@ -76,6 +76,13 @@ class Fleet {
     return { read: relay("read"), swap: relay("swap"), place };
   }
 
+  /** The witness as one that stores no nonces, so that a newcomer cannot check it against its own. */
+  withoutNonces() {
+    const swap = (key, ...rest) =>
+      key === CLUSTER ? this.witness.swap(key, ...rest) : Promise.reject(new Error("denied"));
+    return { read: (...call) => this.witness.read(...call), swap };
+  }
+
   /** Closes members at once, and resolves when they are gone. */
   async close(members, how) {
     const closed = members.map((member) => member.close(how).then(() => this.#remove(member)));

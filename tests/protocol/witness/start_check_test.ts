@@ -50,12 +50,12 @@ Deno.test("staging that lists only itself fails too, also where later processes 
 });
 
 Deno.test("peers that cannot write a nonce let a newcomer join at once, and do not warn that they cannot join", async () => {
-  await using scene = await settled(1, { secret, outage: 60 * TIMEOUT });
-  const { swap } = scene.witness;
-  scene.witness.swap = (key, ...rest) =>
-    key !== CLUSTER ? Promise.reject(new Error("denied")) : swap.call(scene.witness, key, ...rest);
+  await using scene = fleet({ secret });
+  const witness = scene.withoutNonces();
+  scene.start({ witness });
+  await scene.until(scene.leader);
   for (let round = 0; round < 4; round++) {
-    const member = scene.start();
+    const member = scene.start({ witness });
     await scene.run(TIMEOUT / 2);
     assert(member.leader() !== null);
     await scene.run(2 * TIMEOUT);
@@ -98,4 +98,14 @@ Deno.test("members that start beside an unlisted copy with a quorum elect no sec
     await scene.network.advance(100);
     assertLess(members.filter((member) => member.isLeader()).length, 2);
   }
+});
+
+Deno.test("a newcomer costs a lone leader nothing, however slow their store is", async () => {
+  await using scene = await settled(1, { secret });
+  const [leader, { token }] = [scene.leader(), scene.leader()];
+  scene.witness.set({ delay: 750 });
+  await scene.run(5 * TIMEOUT);
+  const fresh = scene.start();
+  await scene.run(12 * TIMEOUT);
+  assertEquals([leader.token, fresh.leader()?.id], [token, leader.id]);
 });

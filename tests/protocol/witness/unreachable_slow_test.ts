@@ -112,8 +112,10 @@ for (
   });
 }
 
-Deno.test("a listed member with the record of another running service is never ready", async () => {
-  await using scene = await settled(1);
+Deno.test("an unchecked member with the record of another running service is never ready", async () => {
+  await using scene = fleet({});
+  scene.start({ witness: scene.withoutNonces() });
+  await scene.until(scene.leader);
   const witness = scene.network.witness();
   const [stranger] = [1, 2].map((host) => {
     return scene.network.join({ cluster: CLUSTER, source: `10.9.0.${host}:1`, peers: [], witness });

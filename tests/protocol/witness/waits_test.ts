@@ -6,7 +6,7 @@ import { fleet, settled, TIMEOUT } from "./fleet.ts";
 const SHORT = { outage: 6 * TIMEOUT };
 
 for (const start of ["empty", "patient", "silent at first", "used before"]) {
-  Deno.test(`a newcomer whose witness is another one, ${start}, does not lead beside the running members`, async () => {
+  Deno.test(`an unchecked newcomer whose witness is another one, ${start}, does not lead beside the running members`, async () => {
     await using scene = fleet(SHORT);
     const other = scene.network.witness();
     if (start === "used before") {
@@ -14,7 +14,7 @@ for (const start of ["empty", "patient", "silent at first", "used before"]) {
       await scene.until(scene.leader);
       await scene.close([former]);
     }
-    const [old] = scene.add(1);
+    const old = scene.start({ witness: scene.withoutNonces() });
     await scene.until(scene.leader);
     other.set({ away: start === "silent at first" });
     const fresh = scene.start({ witness: other, weight: -1, patient: start === "patient" || undefined });
