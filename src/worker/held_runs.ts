@@ -52,6 +52,11 @@ export class HeldRuns {
     this.#runs.set(election, { ...hold, limitAt });
   }
 
+  /** Call it when the member ends. A thread that exits looks blocked, and a renewal would spoil its last write. */
+  clear(): void {
+    this.#runs.clear();
+  }
+
   /** Returns the elections whose leads a stalled member keeps. */
   keptElections(blockedFor: number): string[] {
     return [...this.#runs].filter(([, run]) => this.#isHeld(run, blockedFor)).map(([election]) => election);

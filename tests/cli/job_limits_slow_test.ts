@@ -7,7 +7,8 @@ import { JobStage } from "./job_stage.ts";
 const UNIX = { ignore: Deno.build.os === "windows" };
 
 Deno.test("at its time limit a command has longer than --grace to clean up, and is retried", UNIX, async () => {
-  await using stage = new JobStage({ DEMOCRACY_TIME_LIMIT: "2s" });
+  await using stage = new JobStage({ DEMOCRACY_TIME_LIMIT: "8s" });
+  // The limit must leave the second attempt time to start its guard on a busy machine.
   const script = '[ "$DEMOCRACY_ATTEMPT" = 2 ] && echo again && exit; ' +
     'trap "sleep 0.5; echo cleaned; exit 0" TERM; sleep 600 & wait';
   const member = stage.job(script, "--retries", "1", "--backoff", "10ms", "--grace", "10ms");

@@ -96,6 +96,9 @@ class Process {
     // It renews nothing on its own.
     waits: { pollDelay: (ms: number) => this.#mayWrite ? ms : Infinity },
     hasRecordLeases: true,
+    // No thread blocks in the model.
+    lastBlock: () => 0,
+    isWitness: () => false,
     isLeaving: () => false,
   };
   readonly #job: Job;
@@ -119,6 +122,7 @@ class Process {
     const handle = {
       view: { remaining: () => this.#leftOfLead() },
       running: { run: (act: () => unknown) => act(), followListeners(): void {} },
+      holdRun(): void {},
     };
     Object.defineProperty(handle, "token", { get: () => this.#token() });
     this.#job = {

@@ -137,6 +137,7 @@ browserTest("the top line and the log are true after a cancel, a crash and an ol
   stage.set("a", {
     last: { ...last, outcome: "succeeded", attempt: 2, isCancelled: undefined },
     givenUp: [[at + 1, 1, at]],
+    failures: 1,
   });
   await topLine("1 job is failing");
   assertEquals(await page.innerText(".job-error"), "The latest firing has failed");
