@@ -41,6 +41,8 @@ Deno.test("a witness that refuses all writes keeps its leader, is not flooded, a
   scene.vacancy();
   let tries = 0;
   scene.start({ witness, eligible: false });
+  // The newcomer's check of the store is over, and the write that makes it a voter is still to come.
+  await scene.until(() => Object.keys(first.nodes()).length === 2);
   for (
     const refuse of [() => Promise.resolve(false), () => new Promise(() => {}), () => Promise.reject(new Error("403"))]
   ) {

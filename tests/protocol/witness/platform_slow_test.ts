@@ -55,10 +55,10 @@ Deno.test("a first member in another zone leaves a settled cluster its long outa
   await using scene = await inZones(["a1", "a2", "a3"]);
   const source = "10.0.0.4:7000";
   scene.registry.tell({ zones: { ...scene.zones, [source]: "b" } });
-  const { writes } = scene.witness;
+  const text = await scene.text();
   const member = scene.start({ source });
   await scene.run(100_000);
-  assertEquals(scene.witness.writes, writes);
+  assertEquals(await scene.text(), text);
   await scene.run(25_000);
   await scene.kill(scene.members().filter((each) => each !== member), { staysListed: true });
   await scene.until(scene.leader, 2 * TIMEOUT);
