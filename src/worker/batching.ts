@@ -14,7 +14,10 @@ import type { CommandBatch, ElectionCommand, LoopCommand, LoopReport } from "../
 
 type Handler = (command: LoopCommand | CommandBatch) => void;
 
-/** Wraps the worker's port. Commands about elections and reports keep their order, and no report waits longer than the current task. */
+/**
+ * Wraps the worker's port. Reports keep their order, and so do all commands but `run`. No report waits longer than the
+ * current task.
+ */
 export function batching(port: Port<LoopReport, LoopCommand>): Port<LoopReport, LoopCommand | CommandBatch> {
   const waiting: LoopReport[] = [];
   const flush = (): void => {

@@ -195,10 +195,12 @@ export function unlessRemoved(record: JobRecord | undefined): JobRecord | undefi
   return record?.isRemoved ? undefined : record;
 }
 
+/** The fields that tell one run from another. */
+export const RUN_IDENTITY = ["runner", "token", "at", "attempt", "startedAt"] as const;
+
 /** Whether both describe the same run, even if at different stages of it. */
 export function isSameRun(one: RunInfo | null, other: RunInfo | null): boolean {
-  const fields = ["runner", "token", "at", "attempt", "startedAt"] as const;
-  return one !== null && other !== null && fields.every((field) => one[field] === other[field]);
+  return one !== null && other !== null && RUN_IDENTITY.every((field) => one[field] === other[field]);
 }
 
 /** Returns the key of one job's record, or of the first list of a cluster's names. All keys of jobs begin with that. */

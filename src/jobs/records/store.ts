@@ -29,6 +29,7 @@ import {
   MISSED_AFTER,
   NO_RUN,
   parseJob,
+  RUN_IDENTITY,
   type StoredLease,
 } from "./record.ts";
 
@@ -195,8 +196,7 @@ export class RecordStore {
    */
   renewalOf(record: JobRecord, lease: StoredLease): LeaseRenewal | undefined {
     if (!this.#host.hasRecordLeases || !this.#host.isWitness(this.#client.witness)) return undefined;
-    const { runner, token, at, attempt, startedAt, outcome } = record.last!;
-    const run = { runner, token, at, attempt, startedAt, outcome };
+    const run = Object.fromEntries([...RUN_IDENTITY, "outcome" as const].map((field) => [field, record.last![field]]));
     return { key: this.#key, run, firstLease: { ...formatFieldOf({ ...record, lease }), lease } };
   }
 
