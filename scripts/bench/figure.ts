@@ -53,6 +53,11 @@ export function bounded(
   };
 }
 
+/** A figure without a target. */
+export function reported(what: string, unit: string, values: readonly number[], note?: string): Figure {
+  return bounded({ what, unit, values, note }, {});
+}
+
 /** A figure that has to be 0 every time. */
 export function zero(what: string, unit: string, values: readonly number[]): Figure {
   return { what, unit, values, target: "0", met: values.length > 0 && values.every((value) => value === 0) };

@@ -55,6 +55,7 @@ export const VERSIONS: Readonly<Record<string, readonly string[]>> = {
   "express": ["5"],
   "fastify": ["5"],
   "hono": ["5"],
+  "http-proxy-3": ["2"],
   "ioredis": ["6", "5"],
   "jest": ["30", "29"],
   "knex": ["3"],

@@ -7,7 +7,8 @@
 /** Exact time on a CPU in ms, by thread id. The main thread has the id of the process. */
 type Threads = ReadonlyMap<number, number>;
 
-function threadsOf(pid: number): Threads {
+/** Reads the CPU time of each thread. The kernel counts it in ns. */
+export function threadsOf(pid: number): Threads {
   const threads = new Map<number, number>();
   for (const { name } of Deno.readDirSync(`/proc/${pid}/task`)) {
     try {

@@ -1,16 +1,23 @@
-/** One replica's member and handlers, for the programs that `shop.ts` writes. Their argument is the settings. */
+/** One replica's member and handlers, for the programs that `shop.ts` writes. */
 
-import { createServer } from "node:http";
-import process from "node:process";
+import { Buffer } from "node:buffer";
+import { once } from "node:events";
 import { Democracy } from "@polis/democracy";
 import { leaderMiddleware, onLeader, onOwner, ownerMiddleware } from "@polis/democracy/http";
 import { local } from "@polis/democracy/witness";
+import { listen, settings, tell } from "./server.mjs";
 
-const { form, address, directory, options, hold, isBare, shardCount } = JSON.parse(process.argv[2]);
-const { hostname, port, origin: url } = new URL(`http://${address}`);
-const tell = (line) => console.log(JSON.stringify(line));
+const { form, address, directory, options, hold, isBare, isEligible = true, hasWork, shardCount } = settings;
+const LARGE = Buffer.alloc(1_000_000, "a");
 
-export const democracy = new Democracy({ ...local("shop", { directory }), ...options, metadata: { url }, signals: [] });
+export const democracy = new Democracy({
+  ...local("shop", { directory }),
+  ...options,
+  eligible: isEligible,
+  metadata: { url: `http://${address}` },
+  signals: [],
+});
+if (hasWork) democracy.whileLeading(({ signal }) => once(signal, "abort"));
 democracy.on("elected", () => tell({ leads: true }));
 democracy.on("resigned", () => tell({ leads: false }));
 await democracy.ready;
@@ -29,41 +36,38 @@ async function take(body, order) {
   return { id, bytes };
 }
 
-function handleInDeno(request) {
+function handleFetch(request) {
+  if (request.url.includes("/save/")) return request.json().then(({ item }) => Response.json({ saved: item.length }));
+  if (request.url.includes("/large/")) return new Response(LARGE);
   if (request.method === "GET") return Response.json({ hello: "world" });
   return take(request.body, request.headers.get("x-order")).then((value) => Response.json(value));
 }
 
 function handleInNode(request, response) {
   const answer = (value) => response.setHeader("content-type", "application/json").end(JSON.stringify(value));
-  if (request.method === "GET") answer({ hello: "world" });
+  if (request.url.includes("/save/")) {
+    // An async iterator would hide the wrapper's cost behind its own.
+    const chunks = [];
+    request.on("data", (chunk) => chunks.push(chunk));
+    request.on("end", () => answer({ saved: JSON.parse(Buffer.concat(chunks)).item.length }));
+  } else if (request.url.includes("/large/")) response.end(LARGE);
+  else if (request.method === "GET") answer({ hello: "world" });
   else take(request, request.headers["x-order"]).then(answer, () => response.destroy());
 }
 
 async function createHandler() {
-  if (isBare) return form === "Deno" ? handleInDeno : handleInNode;
-  const names = Array.from({ length: shardCount ?? 0 }, (_, n) => `orders-${n}`);
+  const takesFetch = form !== "Node" && form !== "Express";
+  if (isBare) return takesFetch ? handleFetch : handleInNode;
+  const names = Array.from({ length: shardCount }, (_, n) => `orders-${n}`);
   const shards = shardCount && democracy.spread(names, { start() {} });
-  let count = 0;
-  const choose = () => names[count++ % shardCount];
-  if (form === "Deno") {
-    return shards ? onOwner(shards, choose, handleInDeno, { hold }) : onLeader(democracy, handleInDeno, { hold });
+  const choose = ({ url }) => url.slice(url.lastIndexOf("/") + 1);
+  if (takesFetch) {
+    return shards ? onOwner(shards, choose, handleFetch, { hold }) : onLeader(democracy, handleFetch, { hold });
   }
   const middleware = shards ? ownerMiddleware(shards, choose, { hold }) : leaderMiddleware(democracy, { hold });
   if (form === "Express") return (await import("express")).default().use(middleware, handleInNode);
   return (request, response) => middleware(request, response, () => handleInNode(request, response));
 }
 
-/** Reports in a later turn, when the drain has added its listeners. */
-function onListen() {
-  setTimeout(() => tell({ isReady: true }));
-}
-
 export const handle = await createHandler();
-export const place = { hostname, port: Number(port), onListen };
-
-export function serve() {
-  return form === "Deno" ? Deno.serve(place, handle) : createServer(handle).listen(place.port, hostname, onListen);
-}
-
-process.stdin.on("end", () => process.exit(1)).resume();
+export const serve = () => listen(handle);

@@ -7,40 +7,28 @@
 import { Interruption } from "../../../support/harness/interruption.ts";
 import { reasonAgainst } from "../../../support/harness/netns/ability.ts";
 import { Network } from "../../../support/harness/netns/network.ts";
-import { greatest, median } from "../../../support/harness/statistics.ts";
+import { greatest } from "../../../support/harness/statistics.ts";
 import type { Effort } from "../effort.ts";
-import { bounded, type Figure, type Section, zero } from "../figure.ts";
-import { once, wantProgram } from "../peers/installs.ts";
+import { bounded, type Figure, reported, type Section, zero } from "../figure.ts";
 import { memoryOf } from "../peers/usage.ts";
 import { UnavailableError } from "../unavailable.ts";
+import { hopCosts, rates } from "./costs.ts";
 import { deploy } from "./deploy.ts";
-import { FORMS, installShop, type Replica, type Settings, Shop } from "./shop.ts";
-import { type Served, wantWrk, wrk } from "./wrk.ts";
+import { formsForLoad, installForms } from "./forms.ts";
+import { CLOSING_UPLOAD, SMALL_GET } from "./loads.ts";
+import { FORMS, type Replica, SHARDS, Shop } from "./shop.ts";
+import { inTurns, wrk } from "./wrk.ts";
 
 const MIB = 2 ** 20;
 /** The ms by which the route follows a deploy. */
 const LAG = 1000;
-/** The percentage of a bare handler's rate that a leader or an owner must reach. */
-const MIN_SHARE = 80;
-const SHARDS = 64;
 /** The MiB by which a later collection of garbage may raise the peak. */
 const TOLERATED_GROWTH = 50;
 /** The state in `/proc/net/tcp`. */
 const TIME_WAIT = "06";
 
-const everyForm = once(async (): Promise<Settings[]> => {
-  if (Deno.build.os !== "linux") throw new UnavailableError("it needs Linux");
-  await wantProgram("node");
-  const folder = await installShop();
-  return FORMS.map((form) => ({ form, folder }));
-});
-
-function reported(what: string, unit: string, values: readonly number[], note?: string): Figure {
-  return bounded({ what, unit, values, note }, {});
-}
-
 async function* deploys(count: number, millicores?: number): AsyncGenerator<Figure> {
-  const forms = await everyForm();
+  const forms = await installForms(FORMS);
   using interruption = new Interruption();
   const plan = { deploys: count, lag: LAG, signal: interruption.signal };
   const runs = forms.map((settings) => deploy({ ...settings, millicores }, plan));
@@ -58,7 +46,7 @@ async function* deploys(count: number, millicores?: number): AsyncGenerator<Figu
 }
 
 async function* uploads(effort: Effort): AsyncGenerator<Figure> {
-  for (const settings of await everyForm()) {
+  for (const settings of await installForms(FORMS)) {
     await using shop = new Shop(settings);
     await shop.add();
     const follower = await shop.add();
@@ -75,47 +63,6 @@ async function* uploads(effort: Effort): AsyncGenerator<Figure> {
   }
 }
 
-/** Loads two replicas in turns of a second, so that other load on the machine hits both alike. */
-async function inTurns(
-  settings: Settings,
-  replicas: readonly [Replica, Replica],
-  { pairs, connections }: { readonly pairs: number; readonly connections?: number },
-): Promise<[Served[], Served[]]> {
-  const results: [Served[], Served[]] = [[], []];
-  for (const replica of replicas) await wrk(settings, replica, { ms: 2000 });
-  for (let pair = 0; pair < pairs; pair++) {
-    for (const side of pair % 2 === 0 ? [0, 1] : [1, 0]) {
-      const served = await wrk(settings, replicas[side]!, { ms: 1000, connections });
-      if (served.failed > 0) throw new Error(`${served.failed} requests have failed: ${replicas[side]!.stderr}`);
-      results[side]!.push(served);
-    }
-  }
-  return results;
-}
-
-/** Express would hide the wrapper's cost behind its own. */
-async function formsForLoad(): Promise<Settings[]> {
-  await wantWrk();
-  return (await everyForm()).filter(({ form }) => form !== "Express");
-}
-
-async function* rates(effort: Effort, shardCount?: number): AsyncGenerator<Figure> {
-  for (const settings of await formsForLoad()) {
-    await using bareShop = new Shop({ ...settings, isBare: true });
-    await using shop = new Shop({ ...settings, shardCount });
-    const pairs = effort.samples(21, 7);
-    const [bare, wrapped] = await inTurns(settings, [await bareShop.add(), await shop.add()], { pairs });
-    for (const [name, turns] of Object.entries({ bare, wrapped })) {
-      const note = `the server uses ${median(turns.map(({ cpu }) => cpu / 10)).toFixed()} % of a core`;
-      yield reported(`${settings.form}: ${name}`, "/s", turns.map(({ rate }) => rate), note);
-      yield reported(`${settings.form}: ${name}, CPU`, "µs", turns.map(({ cpu, rate }) => 1000 * cpu / rate));
-    }
-    const values = wrapped.map(({ rate }, pair) => 100 * rate / bare[pair]!.rate);
-    const met = median(values) >= MIN_SHARE;
-    yield { what: `${settings.form}: wrapped of bare`, unit: "%", values, target: `median >= ${MIN_SHARE} %`, met };
-  }
-}
-
 /** Says on which side the connections to the leader lie in TIME_WAIT. */
 function describeTimeWait({ pid, address }: Replica): string {
   const port = Number(address.split(":")[1]);
@@ -126,29 +73,42 @@ function describeTimeWait({ pid, address }: Replica): string {
   return `in TIME_WAIT: ${leader} on the leader, ${follower} on the follower`;
 }
 
+/** Limits the ports of "shop" as between machines, and keeps "clients" from running out of their own. */
+async function limitPorts(network: Network): Promise<void> {
+  // By default, Linux reuses a port in TIME_WAIT on loopback, but not between machines.
+  await network.run("shop", "sysctl", "net.ipv4.tcp_tw_reuse=0");
+  // Linux skips TIME_WAIT once this table is full, which would hide a lack of ports.
+  await network.run("shop", "sysctl", "net.ipv4.tcp_max_tw_buckets=262144");
+  await network.run("clients", "sysctl", "net.ipv4.tcp_max_tw_buckets=0");
+}
+
 async function* hops(effort: Effort): AsyncGenerator<Figure> {
   const lack = await reasonAgainst();
   if (lack !== undefined) throw new UnavailableError(lack);
-  for (const form of await formsForLoad()) {
-    await using stack = new AsyncDisposableStack();
-    const network = stack.adopt(await Network.make({ shop: [1] }), (network) => network.remove());
-    // By default, Linux reuses a port in TIME_WAIT on loopback, but not between machines.
-    await network.run("shop", "sysctl", "net.ipv4.tcp_tw_reuse=0");
-    const settings = { ...form, enter: network.enter("shop") };
-    const shop = stack.use(new Shop(settings));
-    const leader = await shop.add();
-    const follower = await shop.add();
-    const turns = { pairs: effort.samples(3), connections: 1 };
-    const [direct, passed] = await inTurns(settings, [leader, follower], turns);
-    yield reported(
-      `${settings.form}: a hop adds`,
-      "ms",
-      passed.map(({ latency }, at) => latency - direct[at]!.latency),
-    );
-    const { rate, failed, cpu } = await wrk(settings, follower, { ms: effort.ms(65_000, 10_000) });
-    yield reported(`${settings.form}: through a follower`, "/s", [rate], describeTimeWait(leader));
-    yield reported(`${settings.form}: the follower's CPU`, "ms", [cpu / rate]);
-    yield zero(`${settings.form}: failed`, "requests", [failed]);
+  for (const settings of await formsForLoad(["Node", "Deno"])) {
+    // Each load has its own network, so that it meets no ports in TIME_WAIT from the load before.
+    for (const load of [SMALL_GET, CLOSING_UPLOAD]) {
+      await using stack = new AsyncDisposableStack();
+      const network = stack.adopt(await Network.make({ shop: [1], clients: [2] }), (network) => network.remove());
+      await limitPorts(network);
+      const client = { folder: settings.folder, enter: network.enter("clients") };
+      const shop = stack.use(new Shop({ ...settings, host: Network.ip(1), enter: network.enter("shop") }));
+      const [leader, follower] = [await shop.add(), await shop.add()];
+      const title = `${settings.form}, ${load.name}`;
+      if (load === SMALL_GET) {
+        const turns = { ms: effort.ms(1000), warmUp: effort.ms(2000), rounds: effort.samples(3) };
+        await inTurns(client, [leader, follower], load, { ...turns, rounds: 0 });
+        const [direct, passed] = await inTurns(client, [leader, follower], { ...load, connections: 1 }, {
+          ...turns,
+          warmUp: 0,
+        });
+        yield reported(`${title}: a hop adds`, "ms", passed.map(({ latency }, at) => latency - direct[at]!.latency));
+      }
+      const { rate, failed, example, cost } = await wrk(client, follower, load, effort.ms(65_000, 10_000));
+      yield reported(`${title}: through a follower`, "/s", [rate], describeTimeWait(leader));
+      yield reported(`${title}: the follower's CPU`, "ms", [cost / 1000]);
+      yield { ...zero(`${title}: failed`, "requests", [failed]), note: example };
+    }
   }
 }
 
@@ -167,13 +127,14 @@ export const REQUESTS: readonly Section[] = [
   { name: "uploads", about: "the memory of a follower that passes on an upload", run: uploads },
   {
     name: "leader-rate",
-    about: "requests a second on the leader, beside a bare JSON handler",
-    run: (effort) => rates(effort),
+    about: "the rate and CPU of GETs and POSTs on the leader, beside a bare JSON handler",
+    run: (effort) => rates(effort, false),
   },
   {
     name: "owner-rate",
-    about: `requests a second on the owner of ${SHARDS} shards, beside a bare JSON handler`,
-    run: (effort) => rates(effort, SHARDS),
+    about: `the rate and CPU of GETs and POSTs on the owner of ${SHARDS} shards, beside a bare JSON handler`,
+    run: (effort) => rates(effort, true),
   },
+  { name: "hop-cost", about: "a follower's CPU for a request, beside a proxy with keep-alive", run: hopCosts },
   { name: "hops", about: "requests through a follower, for longer than a port stays in TIME_WAIT", run: hops },
 ];

@@ -13,27 +13,44 @@ import { LOOPBACK_ONLY } from "../../../support/base/process.ts";
 import { currentNpm } from "../../build_npm.ts";
 import { Quota } from "../cpu_limit/quota.ts";
 
-/** The kinds of server. "Node" is `node:http` alone. */
+/** The kinds of server that can drain. "Node" is `node:http` alone. */
 export const FORMS = ["Node", "Deno", "Express"] as const;
 /** The ms after which a wait has failed. */
 export const LIMIT = 90_000;
+/** The size of a spread. */
+export const SHARDS = 64;
+
+/** A kind of server. "Hono" is a `fetch` handler behind `@hono/node-server`. */
+export type Form = typeof FORMS[number] | "Hono" | "Bun";
+/** A proxy of `proxy.mjs`. "fetch" is for Deno and Bun, and the others are for the form "Node". */
+export type ProxyKind = "pipe" | "http-proxy-3" | "fetch";
 
 const IMPORTS = `import { drain } from "@polis/democracy/http";
-import { democracy, handle, place, serve } from "./replica.mjs";
+import { democracy, handle, serve } from "./replica.mjs";
+import { place } from "./server.mjs";
 `;
 
-/** What all replicas of a service share. */
+/** How the replicas of a service run. */
 export interface Settings {
-  readonly form: typeof FORMS[number];
+  readonly form: Form;
   /** The result of {@linkcode installShop}. */
   readonly folder: string;
+  /** The program for the form "Bun". */
+  readonly bun?: string;
+  /** The IP address to listen on, in place of loopback. */
+  readonly host?: string;
   readonly options?: { readonly timeout: number; readonly patience: number };
   readonly hold?: number;
   readonly hasDrain?: boolean;
   /** Leaves out the wrapper. */
   readonly isBare?: boolean;
-  /** Uses the wrapper for shards. Requests go to the shards in turn, so there must be only one replica. */
-  readonly shardCount?: number;
+  /** Uses the wrapper for shards. The end of a request's path names its shard. */
+  readonly hasShards?: boolean;
+  /** Calls `whileLeading`. */
+  readonly hasWork?: boolean;
+  readonly isEligible?: boolean;
+  /** Runs a proxy to the address `target`, and no member. */
+  readonly proxy?: { readonly kind: ProxyKind; readonly target: string };
   /** Each replica's CPU limit, from its start. */
   readonly millicores?: number;
   /** The command prefix that enters a network namespace. */
@@ -47,12 +64,14 @@ interface Run {
   readonly to?: number;
 }
 
-/** Returns a temporary folder with the replicas' programs. It is removed at exit. */
-export async function installShop(): Promise<string> {
+/** Returns a temporary folder with the replicas' programs, Express and `packages`. It is removed at exit. */
+export async function installShop(packages: readonly string[] = []): Promise<string> {
   const folder = await Deno.makeTempDir({ prefix: "shop-" });
   globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
-  await installWith(folder, await currentNpm(), ["express"]);
-  await Deno.copyFile(new URL("replica.mjs", import.meta.url), `${folder}/replica.mjs`);
+  await installWith(folder, await currentNpm(), ["express", ...packages]);
+  for (const file of ["proxy.mjs", "replica.mjs", "server.mjs"]) {
+    await Deno.copyFile(new URL(file, import.meta.url), `${folder}/${file}`);
+  }
   const programs = {
     "plain.mjs": "serve();",
     "drain.mjs": `const server = serve();\n${await printedDrain("js", "drain.mjs")}`,
@@ -78,11 +97,12 @@ export class Replica extends Child {
   leadCount = 0;
 
   constructor(settings: Settings, address: string, directory: string) {
-    const { form, folder, hasDrain, enter = [] } = settings;
-    const program = form === "Deno" ? [Deno.execPath(), "run", "--quiet", "-A"] : ["node"];
+    const { form, folder, bun = "bun", hasDrain, hasShards, proxy, enter = [] } = settings;
+    const runtime = form === "Deno" ? [Deno.execPath(), "run", "--quiet", "-A"] : [form === "Bun" ? bun : "node"];
     const drain = form === "Deno" ? "drain.ts" : "drain.mjs";
-    const argument = JSON.stringify({ ...settings, address, directory });
-    super([...enter, ...program, hasDrain ? drain : "plain.mjs", argument], { cwd: folder, env: LOOPBACK_ONLY });
+    const program = proxy ? "proxy.mjs" : hasDrain ? drain : "plain.mjs";
+    const argument = JSON.stringify({ ...settings, address, directory, shardCount: hasShards ? SHARDS : 0 });
+    super([...enter, ...runtime, program, argument], { cwd: folder, env: LOOPBACK_ONLY });
     this.address = address;
   }
 
@@ -109,11 +129,13 @@ export class Shop implements AsyncDisposable {
   }
 
   /** Starts a replica, and waits until it listens. The first one also leads by then. */
-  async add(): Promise<Replica> {
-    const { millicores } = this.#settings;
+  async add(changes: Partial<Settings> = {}): Promise<Replica> {
+    const settings = { ...this.#settings, ...changes };
+    const { millicores, host } = settings;
     const quota = millicores === undefined ? undefined : this.#stack.use(new Quota(millicores));
-    const [address] = await freeAddresses(1);
-    const replica = this.#stack.use(new Replica(this.#settings, address!, this.#directory));
+    const [free] = await freeAddresses(1);
+    const address = host === undefined ? free! : `${host}:${free!.split(":")[1]}`;
+    const replica = this.#stack.use(new Replica(settings, address, this.#directory));
     quota?.confine(replica.pid);
     this.replicas.push(replica);
     const isUp = (): boolean => replica.isReady && (replica.leads || this.replicas.length > 1);
