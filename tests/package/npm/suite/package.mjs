@@ -82,12 +82,8 @@ describe("package", () => {
     }
   });
 
-  it("has an entry for witnesses that imports no driver", async () => {
-    const loaded = new Set(["./witness.js"]);
-    for (const name of loaded) {
-      for (const each of await importsOf(`dist/${name}`)) if (!each.startsWith("node:")) loaded.add(each);
-    }
-    assert.deepEqual([...loaded].filter((name) => !name.startsWith("./")), []);
+  it("has an entry for witnesses that imports only the library: no driver, chunk or built-in", async () => {
+    assert.deepEqual([...new Set(await importsOf("dist/witness.js"))], ["./mod.js"]);
     assert.deepEqual(Object.keys(await import("@polis/democracy/witness")), [
       "denoKv",
       "local",
