@@ -111,18 +111,22 @@ Deno.test("bench: a bound on p95 allows two outliers in fifty", () => {
 
 Deno.test("bench: a footprint is the median over the idle process of the same runtime", () => {
   const rows = ["a", "b"].flatMap((runtime) =>
-    (["idle", "leader"] as const).map((role): Row => ({ runtime, role, name: role, command: [runtime] }))
+    (["idle", "worker", "leader"] as const).map((role): Row => ({ runtime, role, name: role, command: [runtime] }))
   );
   const sample = (value: number) => ({
     start: { cpu: value, memory: 2 * value, private: value / 2 },
     steady: { cpu: 0, memory: 3 * value, private: value },
   });
-  const rounds = [[10, 99, 20, 22], [10, 11, 20, 22], [1, 11, 20, 22]].map((round) => round.map(sample));
+  const rounds = [[10, 11, 99, 20, 22, 25], [10, 11, 14, 20, 22, 25], [1, 11, 14, 20, 22, 25]].map((round) =>
+    round.map(sample)
+  );
   assertEquals(footprintCells(rows, rounds), [
-    ["a", "idle", "10.0", "20.0", "5.0", "30.0", "10.0"],
-    ["a", "leader", "+1.0", "+2.0", "+0.5", "+3.0", "+1.0"],
-    ["b", "idle", "20.0", "40.0", "10.0", "60.0", "20.0"],
-    ["b", "leader", "+2.0", "+4.0", "+1.0", "+6.0", "+2.0"],
+    ["a", "idle", "10.0", "", "20.0", "5.0", "30.0", "10.0"],
+    ["a", "worker", "+1.0", "", "+2.0", "+0.5", "+3.0", "+1.0"],
+    ["a", "leader", "+4.0", "4.0", "+8.0", "+2.0", "+12.0", "+4.0"],
+    ["b", "idle", "20.0", "", "40.0", "10.0", "60.0", "20.0"],
+    ["b", "worker", "+2.0", "", "+4.0", "+1.0", "+6.0", "+2.0"],
+    ["b", "leader", "+5.0", "2.5", "+10.0", "+2.5", "+15.0", "+5.0"],
   ]);
 });
 

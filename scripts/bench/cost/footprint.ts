@@ -32,6 +32,7 @@ const COLUMNS = [
   "runtime",
   "process",
   "CPU to start, ms",
+  "times an empty worker",
   "memory at the start, MiB",
   "private",
   "steady, MiB",
@@ -59,6 +60,8 @@ export interface Row extends Subject {
   readonly runtime: string;
   readonly name: string;
 }
+
+type Measure = (sample: Sample) => number;
 
 /** `jsr` is the folder with this checkout's package for JSR. */
 async function rowsFor(checkouts: readonly string[], jsr: string): Promise<Row[]> {
@@ -90,24 +93,30 @@ async function rowsFor(checkouts: readonly string[], jsr: string): Promise<Row[]
   ];
 }
 
-/** Formats the medians. Each row but the idle one shows what it adds to the idle process of its runtime. */
+/**
+ * Formats the medians. Each row but the idle one shows what it adds to the idle process of its runtime. A member's row
+ * also divides the CPU that it adds by that of the empty worker.
+ */
 export function footprintCells(rows: readonly Row[], rounds: readonly (readonly Sample[])[]): string[][] {
-  const measures: ((sample: Sample) => number)[] = [
-    ({ start }) => start.cpu,
+  const cpu: Measure = ({ start }) => start.cpu;
+  const memories: Measure[] = [
     ({ start }) => start.memory,
     ({ start }) => start.private ?? NaN,
     ({ steady }) => steady.memory,
     ({ steady }) => steady.private ?? NaN,
   ];
-  return rows.map(({ runtime, name }, index) => {
-    const idle = rows.findIndex((row) => row.runtime === runtime && row.role === "idle");
-    const cells = measures.map((measure) => {
-      const medianOf = (row: number): number => median(rounds.flatMap((round) => round[row] ?? []).map(measure));
-      if (index === idle) return medianOf(idle).toFixed(1);
-      const added = medianOf(index) - medianOf(idle);
+  const medianOf = (row: number, measure: Measure): number =>
+    median(rounds.flatMap((round) => round[row] ?? []).map(measure));
+  return rows.map(({ runtime, name, role }, index) => {
+    const rowOf = (wanted: Row["role"]) => rows.findIndex((row) => row.runtime === runtime && row.role === wanted);
+    const addedBy = (row: number, measure: Measure) => medianOf(row, measure) - medianOf(rowOf("idle"), measure);
+    const cellOf = (measure: Measure): string => {
+      if (role === "idle") return medianOf(index, measure).toFixed(1);
+      const added = addedBy(index, measure);
       return `${added < 0 ? "" : "+"}${added.toFixed(1)}`;
-    });
-    return [runtime, name, ...cells];
+    };
+    const ratio = role === "leader" ? (addedBy(index, cpu) / addedBy(rowOf("worker"), cpu)).toFixed(1) : "";
+    return [runtime, name, cellOf(cpu), ratio, ...memories.map(cellOf)];
   });
 }
 
