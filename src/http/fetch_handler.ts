@@ -4,8 +4,10 @@
  * @module
  */
 
+import { IS_BUN, IS_DENO } from "../base/runtime.ts";
 import type { AdmittedRequest } from "../host/http/request_gate.ts";
-import { idleLimitOf, incomingOf, responseOf, skipCompression } from "./fetch_messages.ts";
+import { clientOf, idleLimitOf, incomingOf, responseOf, skipCompression } from "./fetch_messages.ts";
+import { confirmIn, grantWishes, WISH_HEADER } from "./keep_alive.ts";
 import { isGuarded, isWithheld, isWrite } from "./late_response.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
 import { ROUTE } from "./options.ts";
@@ -20,6 +22,7 @@ export function routedHandler<Given extends Request, Rest extends unknown[]>(
   handler: (request: Given, ...rest: Rest) => Response | Promise<Response>,
   hold: number,
 ): (request: Given, ...rest: Rest) => Response | Promise<Response> {
+  grantWishes();
   const run = (route: Route, admitted: AdmittedRequest, request: Given, rest: Rest): Response | Promise<Response> => {
     try {
       markAdmitted(request, admitted);
@@ -57,9 +60,14 @@ export function routedHandler<Given extends Request, Rest extends unknown[]>(
     const gate = route.gate();
     if (isAdmitted(request, gate)) return handler(request, ...rest);
     const admitted = gate?.admit();
-    if (admitted !== undefined) return run(route, admitted, request, rest);
+    if (admitted !== undefined) {
+      const isWished = (IS_DENO || IS_BUN) && request.headers.get(WISH_HEADER)?.startsWith("keep") &&
+        typeof clientOf(request, rest) === "string";
+      const result = run(route, admitted, request, rest);
+      return isWished ? Promise.resolve(result).then(confirmIn) : result;
+    }
     const idleLimit = idleLimitOf(request, rest);
-    return routerOf(route.scope).route(route, incomingOf(request, idleLimit), hold, {
+    return routerOf(route.scope).route(route, incomingOf(request, clientOf(request, rest), idleLimit), hold, {
       run: (admitted) => run(route, admitted, request, rest),
       reply(answer): Response {
         skipCompression(request);
@@ -101,20 +109,21 @@ function unlessLate(
 }
 
 /** Ends a write once its response is complete. If it is guarded, the body breaks off at its first late part. */
-async function followWrite(
+function followWrite(
   result: Response | Promise<Response>,
   route: Route,
   admitted: AdmittedRequest,
   guards: boolean,
 ): Promise<Response> {
-  const response = await result;
-  return await followBody(response, {
-    check(): void {
-      if (guards && isWithheld(admitted, response.status)) throw new Error(refuseLate(route).body);
-    },
-    onEnd: () => admitted.end(),
-    patience: route.scope.times.patience,
-  });
+  const follow = (response: Response): Response | Promise<Response> =>
+    followBody(response, {
+      check(): void {
+        if (guards && isWithheld(admitted, response.status)) throw new Error(refuseLate(route).body);
+      },
+      onEnd: () => admitted.end(),
+      patience: route.scope.times.patience,
+    });
+  return Promise.resolve(result).then(follow);
 }
 
 function refuseLate({ scope, name }: Route, err?: unknown): ReturnType<Router["refuse"]> {

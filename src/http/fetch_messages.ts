@@ -4,10 +4,22 @@
  * @module
  */
 
+import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
+import { onAbort } from "../base/abort.ts";
 import { builtin } from "../base/builtin.ts";
-import { IS_DENO } from "../base/runtime.ts";
-import { type Answer, byName, type HeaderList, type Incoming, mayHaveBody } from "./message.ts";
+import { IS_BUN, IS_DENO } from "../base/runtime.ts";
+import { isWrite } from "./late_response.ts";
+import {
+  type Answer,
+  byName,
+  type Client,
+  type HeaderList,
+  type Incoming,
+  isSmallBody,
+  mayHaveBody,
+  socketOf,
+} from "./message.ts";
 
 /** The highest `idleTimeout` that Bun accepts, in seconds. */
 const MAX_IDLE_SECONDS = 255;
@@ -28,21 +40,50 @@ export function idleLimitOf(request: Request, rest: readonly unknown[]): IdleLim
   return server && { lift: () => server.timeout(request, 0), restore: () => server.timeout(request, MAX_IDLE_SECONDS) };
 }
 
-export function incomingOf(request: Request, idleLimit?: IdleLimit): Incoming {
-  const { url } = request;
+/** The argument that a server gives its handler after the request. In Hono, it is `c.env`. */
+interface ServerArgument {
+  /** From Hono's Node adapter. */
+  readonly incoming?: IncomingMessage;
+  /** From `Deno.serve`. */
+  readonly remoteAddr?: { readonly hostname?: string; readonly port?: number };
+  /** From `Bun.serve`. */
+  requestIP?(request: Request): { readonly address: string; readonly port: number } | null;
+}
+
+/** Returns the request's connection, if the server's argument is among the handler's. A Unix socket has no port. */
+export function clientOf(request: Request, rest: readonly unknown[]): Client | undefined {
+  for (const given of rest.map<ServerArgument>(Object)) {
+    if (given.incoming?.socket) return socketOf(given.incoming);
+    const inDeno = given.remoteAddr;
+    if (inDeno?.port) return `${inDeno.hostname} ${inDeno.port}`;
+    const inBun = given.requestIP?.(request);
+    if (inBun?.port) return `${inBun.address} ${inBun.port}`;
+  }
+  return undefined;
+}
+
+export function incomingOf(request: Request, client: Client | undefined, idleLimit?: IdleLimit): Incoming {
+  const { url, method } = request;
   const headers: HeaderList = [];
   request.headers.forEach((value, name) => headers.push([name, value]));
   if (!request.headers.has("host")) headers.push(["host", new URL(url).host]);
   return {
-    method: request.method,
+    method,
     // `URL` would normalize the target, which breaks a signature over it. Deno lets raw UTF-8 through.
     target: url.replace(/^[^/]*\/\/[^/]*/u, "").replace(/\P{ASCII}+/gu, encodeURI),
     headers,
+    client,
+    outlastsResponse: typeof client === "object" || !(IS_DENO || IS_BUN),
     // Deno prints a warning when `request.signal` is read.
-    left: IS_DENO ? new AbortController().signal : request.signal,
+    hasLeft: () => !IS_DENO && request.signal.aborted,
+    onLeave: (act) => IS_DENO ? () => {} : onAbort(request.signal, act),
     isBodyUsed: () => request.bodyUsed,
-    takeBody(): Readable | undefined {
+    takeBody(): Promise<Uint8Array> | Readable | undefined {
       idleLimit?.lift();
+      // A look at `body` would make a stream of it.
+      if (isWrite(method) && isSmallBody(request.headers.get("content-length"))) {
+        return request.arrayBuffer().then((bytes) => new Uint8Array(bytes));
+      }
       return request.body === null ? undefined : readableOf(request.body);
     },
   };
@@ -51,6 +92,7 @@ export function incomingOf(request: Request, idleLimit?: IdleLimit): Incoming {
 export function responseOf({ body, ...head }: Answer, method: string, idleLimit?: IdleLimit): Response {
   idleLimit?.restore();
   if (typeof body === "string") return new Response(body, head);
+  if (body instanceof Uint8Array) return new Response(mayHaveBody(method, head.status) ? body : null, head);
   if (byName(head.headers)["content-length"] === "0" || !mayHaveBody(method, head.status)) {
     body.resume();
     return new Response(null, head);

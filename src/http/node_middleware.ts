@@ -4,9 +4,11 @@
  * @module
  */
 
+import { Buffer } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import type { AdmittedRequest } from "../host/http/request_gate.ts";
+import { grantWishes } from "./keep_alive.ts";
 import { guardResponse, isGuarded } from "./late_response.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
 import {
@@ -15,9 +17,11 @@ import {
   breakOff,
   byName,
   type Incoming,
+  isSmallBody,
   listOf,
   mayHaveBody,
   sendHead,
+  socketOf,
 } from "./message.ts";
 import { ROUTE } from "./options.ts";
 import { asBelieved } from "./proxy_headers.ts";
@@ -44,6 +48,7 @@ export function routedMiddleware(
   routeOf: (request: object, response: object) => Route | undefined,
   hold: number,
 ): LeaderMiddleware {
+  grantWishes();
   return (givenRequest, givenResponse, next) => {
     const request = rawOf<IncomingMessage>(givenRequest);
     const response = rawOf<ServerResponse>(givenResponse);
@@ -125,8 +130,8 @@ function incomingOf(
   response: ServerResponse,
   frameworkRequest: object,
 ): Incoming {
-  const left = new AbortController();
-  onClose(response, () => left.abort(null));
+  let hasLeft = false;
+  onClose(response, () => hasLeft = true);
   // Earlier middleware runs again on the leader, so forward the headers as the client sent them.
   const headers = listOf(request.rawHeaders);
   const { host, ":authority": authority } = request.headers;
@@ -137,15 +142,31 @@ function incomingOf(
     method: request.method!,
     target: request.originalUrl ?? request.url!,
     ...asBelieved(headers, frameworkRequest),
-    left: left.signal,
+    client: socketOf(request),
+    outlastsResponse: true,
+    hasLeft: () => hasLeft,
+    onLeave(act): () => void {
+      response.on("close", act);
+      return () => response.off("close", act);
+    },
     isBodyUsed: () => request.readableDidRead,
-    takeBody: () => hasBody ? request : undefined,
+    takeBody: () => isSmallBody(request.headers["content-length"]) ? bytesOf(request) : hasBody ? request : undefined,
   };
 }
 
+/** `buffer` of `node:stream/consumers` would double the cost of a small request. */
+function bytesOf(request: IncomingMessage): Promise<Uint8Array> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    const add = (chunk: Buffer | string): void => {
+      chunks.push(typeof chunk === "string" ? Buffer.from(chunk, request.readableEncoding!) : chunk);
+    };
+    request.on("data", add).on("error", reject).on("end", () => resolve(Buffer.concat(chunks))).resume();
+  });
+}
+
 function send({ status, statusText, headers, body }: Answer, response: ServerResponse): void {
-  // Earlier middleware may have responded meanwhile, as on a timeout. The upstream connection then closes when that
-  // response does.
+  // Earlier middleware may have responded meanwhile, as on a timeout. The hop then ends when that response does.
   if (response.headersSent || response.destroyed) return;
   if (typeof body !== "string") {
     // Earlier middleware ran on the leader too, so remove the headers that it set here. Keep `Connection: close`, which
@@ -157,6 +178,11 @@ function send({ status, statusText, headers, body }: Answer, response: ServerRes
   if (statusText && response.req.httpVersionMajor === 1) response.statusMessage = statusText;
   if (typeof body === "string") {
     response.end(body);
+    return;
+  }
+  if (body instanceof Uint8Array) {
+    // If `end` wrote the head, it would change the bytes above 127 of a `Content-Disposition`.
+    response.writeHead(status).end(body);
     return;
   }
   if (mayHaveBody(response.req.method!, status)) sendHead(response);

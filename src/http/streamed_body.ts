@@ -7,6 +7,7 @@
 import { clearImmediate, setImmediate } from "node:timers";
 import { hasStreamInBun } from "../base/bun.ts";
 import { SYSTEM_CLOCK } from "../base/clock.ts";
+import { IS_BUN, IS_DENO } from "../base/runtime.ts";
 
 /** A short body is read ahead to its end, so that it does not count as running until somebody reads it. */
 const READ_AHEAD: QueuingStrategy<Uint8Array> = { highWaterMark: 65_536, size: (part) => part?.length || 1 };
@@ -22,11 +23,17 @@ export interface BodyFollower {
 }
 
 /** Returns the response to send. One that the handler does not stream stays as it is, with its implicit headers. */
-export async function followBody(response: Response, { check, onEnd, patience }: BodyFollower): Promise<Response> {
-  if (!await isStreamed(response)) {
-    onEnd();
+export function followBody(response: Response, follower: BodyFollower): Response | Promise<Response> {
+  const decide = (isStream: boolean): Response => {
+    if (isStream) return followStream(response, follower);
+    follower.onEnd();
     return response;
-  }
+  };
+  const isStream = isStreamed(response);
+  return typeof isStream === "boolean" ? decide(isStream) : isStream.then(decide);
+}
+
+function followStream(response: Response, { check, onEnd, patience }: BodyFollower): Response {
   const reader = response.body!.getReader();
   let cancelTimer: (() => void) | undefined;
   const cancel = (reason: unknown): Promise<void> => {
@@ -60,7 +67,7 @@ function isStreamed(response: Response): boolean | Promise<boolean> {
   // The body of a result of `fetch` is another server's work, and only that very object tells the runtime that its
   // `Content-Encoding` is out of date.
   if (response.url !== "") return false;
-  return hasStreamInBun(response) ?? goesOn(response);
+  return (IS_BUN ? hasStreamInBun(response) : undefined) ?? goesOn(response);
 }
 
 /**
@@ -68,6 +75,8 @@ function isStreamed(response: Response): boolean | Promise<boolean> {
  * other look makes it build a real `Response`, at four times the cost of a small request.
  */
 function isTextInHono(response: Response): boolean {
+  // These have their own servers, and the search would cost a sixth of a small request.
+  if (IS_DENO || IS_BUN) return false;
   const key = Object.getOwnPropertySymbols(response).find(({ description }) => description === "cache");
   const body = key && Reflect.get(response, key)?.[1];
   return body === null || typeof body === "string";
