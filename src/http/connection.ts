@@ -73,7 +73,7 @@ export class Connection {
     this.#requestedAt = SYSTEM_CLOCK.now();
     const client = builtin(this.#isSecure ? "node:https" : "node:http");
     // Without its own agent, Deno would address the request to the environment's proxy, and add that proxy's password.
-    this.#agent ??= Object.assign(new client.Agent({ keepAlive: true, proxyEnv: {} }), {
+    this.#agent ??= Object.assign(new client.Agent({ keepAlive: true, proxyEnv: {} } as object), {
       createConnection: () => this.socket,
       getName: () => "",
       keepSocketAlive: () => true,
