@@ -62,10 +62,11 @@ export class Connection {
     return this.#bytesRead !== undefined;
   }
 
-  /** Whether a reused connection may no longer carry a request. Stray bytes must not pass for the next response. */
+  /** Whether it may no longer carry a request. Stray bytes must not pass for the next response. */
   isSpent(now: number): boolean {
     const { readable, writable, bytesRead } = this.socket;
-    return !readable || !writable || bytesRead !== this.#bytesRead || now - this.#requestedAt > MAX_REUSE_GAP;
+    if (!readable || !writable) return true;
+    return this.isReused && (bytesRead !== this.#bytesRead || now - this.#requestedAt > MAX_REUSE_GAP);
   }
 
   /** Begins a request with only these headers. */
@@ -98,7 +99,8 @@ export class Connection {
 
   /** Ends the connection without blocking its port, unless it has TLS. The leader may lose what it has yet to read. */
   reset(): void {
-    if (this.#isSecure || this.socket.destroyed) this.socket.destroy();
+    // A socket that is already ending cannot be reset.
+    if (this.#isSecure || !this.socket.writable) this.socket.destroy();
     else this.socket.resetAndDestroy();
   }
 }
