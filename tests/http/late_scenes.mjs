@@ -5,7 +5,6 @@ import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import http2 from "node:http2";
-import process from "node:process";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
@@ -13,7 +12,7 @@ import { leadOf, onOwner, ownerMiddleware } from "@polis/democracy/http";
 import express from "express";
 import { Hono } from "hono";
 import { cors } from "hono/cors";
-import { ask, bytesOf, ignore, listen, open, Replica, serveFetch, serveNode, until } from "./replicas.mjs";
+import { ask, bytesOf, ignore, listen, open, play, Replica, serveFetch, serveNode, until } from "./replicas.mjs";
 
 const LOST = /may be lost/;
 
@@ -201,12 +200,4 @@ for (const [name, respond] of Object.entries(RESPONSES)) {
   };
 }
 
-const chosen = Object.entries(SCENES).filter(([name]) => name.includes(process.argv[2] ?? ""));
-assert.notEqual(chosen.length, 0);
-for (const [name, scene] of chosen) {
-  await Promise.race([scene(), sleep(60_000).then(() => assert.fail("It hangs"))]).catch((error) => {
-    console.log(`FAILED ${name}: ${error.stack}`);
-    process.exitCode = 1;
-  });
-}
-process.exit();
+await play(Object.entries(SCENES));

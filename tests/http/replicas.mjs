@@ -1,9 +1,11 @@
 /** Fake members behind real servers, for the scenes that run in Node, Deno and Bun. */
 
+import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import http from "node:http";
 import net from "node:net";
+import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getRequestListener } from "@hono/node-server";
 import { leaderMiddleware, onLeader } from "@polis/democracy/http";
@@ -90,4 +92,17 @@ export async function askRaw(port, ...lines) {
 /** Returns a URL at which connections are refused. Holding the port on another address keeps it from other tests. */
 export async function deadUrl() {
   return `http://127.0.0.2:${await listen(net.createServer())}`;
+}
+
+/** Plays the scenes that the program's argument selects, prints a line for each that fails, and exits. */
+export async function play(scenes) {
+  const chosen = scenes.filter(([name]) => name.includes(process.argv[2] ?? ""));
+  assert.notEqual(chosen.length, 0);
+  for (const [name, scene] of chosen) {
+    await Promise.race([scene(), sleep(60_000).then(() => assert.fail("It hangs"))]).catch((error) => {
+      console.log(`FAILED ${name}: ${error.stack}`);
+      process.exitCode = 1;
+    });
+  }
+  process.exit();
 }

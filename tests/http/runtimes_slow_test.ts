@@ -8,7 +8,7 @@ import { docBlock } from "../../support/harness/doc_pages.ts";
 import { makeAuthority, makeCertificate } from "../kubernetes/fake/certificate.ts";
 import { Project } from "../package/recipes/project.ts";
 
-const SCENES = ["scenes.mjs", "late_scenes.mjs"];
+const SCENES = ["scenes.mjs", "late_scenes.mjs", "connection_scenes.mjs"];
 const COMMANDS = {
   Node: ["node"],
   Deno: [Deno.execPath(), "run", "--quiet", "-A"],
@@ -18,7 +18,7 @@ const COMMANDS = {
 Deno.test("requests pass through a follower, and a late response is withheld", async (t) => {
   await using project = new Project();
   await project.install(["express", "hono", "@hono/node-server"]);
-  for (const name of [...SCENES, "replicas.mjs"]) {
+  for (const name of [...SCENES, "replicas.mjs", "still_clock.mjs"]) {
     project.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
   }
   const [ending] = (await docBlock("js", "// server_hono.mjs")).match(

@@ -8,7 +8,6 @@ import http from "node:http";
 import http2 from "node:http2";
 import https from "node:https";
 import net from "node:net";
-import process from "node:process";
 import { setImmediate } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
@@ -25,6 +24,7 @@ import {
   ignore,
   listen,
   open,
+  play,
   Replica,
   serveFetch,
   serveNode,
@@ -449,10 +449,4 @@ const scenes = Object.entries({ ...ALONE, ...globalThis.Bun && IN_BUN });
 for (const [wrapper, form] of Object.entries(FORMS)) {
   for (const [name, scene] of Object.entries(WITH_BOTH)) scenes.push([`${wrapper}: ${name}`, () => scene(form)]);
 }
-for (const [name, scene] of scenes.filter(([name]) => name.includes(process.argv[2] ?? ""))) {
-  await Promise.race([scene(), sleep(60_000).then(() => assert.fail("It hangs"))]).catch((error) => {
-    console.log(`FAILED ${name}: ${error.stack}`);
-    process.exitCode = 1;
-  });
-}
-process.exit();
+await play(scenes);
