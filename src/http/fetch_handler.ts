@@ -7,7 +7,7 @@
 import { IS_BUN, IS_DENO } from "../base/runtime.ts";
 import type { AdmittedRequest } from "../host/http/request_gate.ts";
 import { clientOf, idleLimitOf, incomingOf, responseOf, skipCompression } from "./fetch_messages.ts";
-import { confirmIn, grantWishes, WISH_HEADER } from "./keep_alive.ts";
+import { grantWishes, markResponse, WISH_HEADER } from "./keep_alive.ts";
 import { isGuarded, isWithheld, isWrite } from "./late_response.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
 import { ROUTE } from "./options.ts";
@@ -61,10 +61,12 @@ export function routedHandler<Given extends Request, Rest extends unknown[]>(
     if (isAdmitted(request, gate)) return handler(request, ...rest);
     const admitted = gate?.admit();
     if (admitted !== undefined) {
-      const isWished = (IS_DENO || IS_BUN) && request.headers.get(WISH_HEADER)?.startsWith("keep") &&
-        typeof clientOf(request, rest) === "string";
+      const hasWish = (IS_DENO || IS_BUN) && request.headers.has(WISH_HEADER);
+      const client = hasWish ? clientOf(request, rest) : undefined;
       const result = run(route, admitted, request, rest);
-      return isWished ? Promise.resolve(result).then(confirmIn) : result;
+      // With a socket, `grantWishes` has seen the request.
+      if (!hasWish || typeof client === "object") return result;
+      return Promise.resolve(result).then((response) => markResponse(response, client !== undefined));
     }
     const idleLimit = idleLimitOf(request, rest);
     return routerOf(route.scope).route(route, incomingOf(request, clientOf(request, rest), idleLimit), hold, {

@@ -8,7 +8,7 @@ import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import { onAbort } from "../base/abort.ts";
 import { builtin } from "../base/builtin.ts";
-import { IS_BUN, IS_DENO } from "../base/runtime.ts";
+import { IS_DENO } from "../base/runtime.ts";
 import { isWrite } from "./late_response.ts";
 import {
   type Answer,
@@ -50,14 +50,21 @@ interface ServerArgument {
   requestIP?(request: Request): { readonly address: string; readonly port: number } | null;
 }
 
-/** Returns the request's connection, if the server's argument is among the handler's. A Unix socket has no port. */
+/**
+ * Returns the request's connection, if the server's argument is among the handler's. A Unix socket has no port. Another
+ * argument may be a client's JSON, so each check asks for something that JSON cannot make.
+ */
 export function clientOf(request: Request, rest: readonly unknown[]): Client | undefined {
   for (const given of rest.map<ServerArgument>(Object)) {
-    if (given.incoming?.socket) return socketOf(given.incoming);
-    const inDeno = given.remoteAddr;
-    if (inDeno?.port) return `${inDeno.hostname} ${inDeno.port}`;
-    const inBun = given.requestIP?.(request);
-    if (inBun?.port) return `${inBun.address} ${inBun.port}`;
+    if (typeof given.incoming?.pipe === "function") return socketOf(given.incoming);
+    if (typeof given.requestIP === "function") {
+      const { address, port } = given.requestIP(request) ?? {};
+      return port ? `${address} ${port}` : undefined;
+    }
+    if (IS_DENO && "remoteAddr" in given && !Object.hasOwn(given, "remoteAddr")) {
+      const { hostname, port } = given.remoteAddr ?? {};
+      return port ? `${hostname} ${port}` : undefined;
+    }
   }
   return undefined;
 }
@@ -73,18 +80,16 @@ export function incomingOf(request: Request, client: Client | undefined, idleLim
     target: url.replace(/^[^/]*\/\/[^/]*/u, "").replace(/\P{ASCII}+/gu, encodeURI),
     headers,
     client,
-    outlastsResponse: typeof client === "object" || !(IS_DENO || IS_BUN),
     // Deno prints a warning when `request.signal` is read.
     hasLeft: () => !IS_DENO && request.signal.aborted,
     onLeave: (act) => IS_DENO ? () => {} : onAbort(request.signal, act),
     isBodyUsed: () => request.bodyUsed,
     takeBody(): Promise<Uint8Array> | Readable | undefined {
       idleLimit?.lift();
+      const length = request.headers.get("content-length");
       // A look at `body` would make a stream of it.
-      if (isWrite(method) && isSmallBody(request.headers.get("content-length"))) {
-        return request.arrayBuffer().then((bytes) => new Uint8Array(bytes));
-      }
-      return request.body === null ? undefined : readableOf(request.body);
+      if (isWrite(method) && isSmallBody(length)) return request.arrayBuffer().then((bytes) => new Uint8Array(bytes));
+      return length === "0" || request.body === null ? undefined : readableOf(request.body);
     },
   };
 }

@@ -9,13 +9,13 @@
  * @module
  */
 
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { setImmediate, setTimeout } from "node:timers";
 import { builtin } from "../base/builtin.ts";
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 
-/** Carries the wish and the follower's port, as in "keep 41234". In a response, it is the confirmation. */
+/** Carries the wish and the follower's port, as in "keep 41234". For its meaning in a response, see `markResponse`. */
 export const WISH_HEADER = "x-democracy-hop-connection";
 
 /**
@@ -31,6 +31,13 @@ export const MAX_REUSE_GAP = 1000;
 /** The ms for which a leader expects that next request. It allows for the way there. */
 const LINGER = 2 * MAX_REUSE_GAP;
 
+/** What `node:http` publishes of a request. */
+interface Exchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly server: Server;
+}
+
 const confirmed = new WeakMap<Socket, ConfirmedSocket>();
 let isSubscribed = false;
 
@@ -39,27 +46,28 @@ export function grantWishes(): void {
   if (isSubscribed) return;
   isSubscribed = true;
   builtin("node:diagnostics_channel").subscribe("http.server.request.start", (message) => {
-    const { request, response } = message as { request: IncomingMessage; response: ServerResponse };
+    const { request, response } = message as Exchange;
     confirmed.get(request.socket)?.noteRequest(response);
     const header = request.headers[WISH_HEADER];
-    if (typeof header === "string") grant(header, request, response);
+    if (typeof header === "string") grant(header, message as Exchange);
   });
 }
 
-function grant(header: string, request: IncomingMessage, response: ServerResponse): void {
+function grant(header: string, { request, response, server }: Exchange): void {
   const { socket } = request;
   const [wish, port] = header.split(" ");
   // Otherwise this is the connection of a proxy, which expects neither a 102 nor a close that no header has announced.
   const isDirect = Number(port) === socket.remotePort;
+  const mayKeep = isDirect && server.listening;
   const confirm = (): void => {
-    if (!confirmed.has(socket)) confirmed.set(socket, new ConfirmedSocket(socket, response));
+    if (!confirmed.has(socket)) confirmed.set(socket, new ConfirmedSocket(socket, response, server));
     // After a `setHeader`, `writeHead` would treat the handler's headers differently.
     response.writeProcessing();
   };
-  if (wish === "keep" && isDirect) return confirm();
+  if (wish === "keep" && mayKeep) return confirm();
   request.once("end", () => {
     if (!response.headersSent) {
-      if (wish === "keep-if-read" && isDirect) confirm();
+      if (wish === "keep-if-read" && mayKeep) confirm();
       else response.shouldKeepAlive = false;
     } else if (isDirect) {
       builtin("node:stream").finished(response, () => socket.end());
@@ -68,32 +76,36 @@ function grant(header: string, request: IncomingMessage, response: ServerRespons
 }
 
 /**
- * Confirms a wish to keep the connection in a response of `Deno.serve` or `Bun.serve`. They let a connection idle for
- * longer than `LINGER`, announce a close, and give the handler no socket.
+ * Answers a wish in a response of `Deno.serve` or `Bun.serve`. They let a connection idle for longer than `LINGER`,
+ * announce a close, and give the handler no socket. So the mark "keep" confirms the connection.
+ *
+ * Only a request can make `Deno.serve` close first. So any mark tells the follower to send its further uploads with
+ * `Connection: close`. That costs nothing here, because these servers promise no body after the response.
+ *
+ * @param isKnown Whether the handler has got the server's argument. Otherwise `node:http` may be behind an adapter.
  */
-export function confirmIn(response: Response): Response {
+export function markResponse(response: Response, isKnown: boolean): Response {
   try {
-    response.headers.set(WISH_HEADER, "keep");
+    response.headers.set(WISH_HEADER, isKnown ? "keep" : "close");
   } catch {
-    // The headers of a redirect or a result of `fetch` are immutable. The follower then opens another connection.
+    // The headers of a redirect or a result of `fetch` are immutable. The follower then closes the connection.
   }
   return response;
 }
 
 /**
  * Puts off a `destroy` between two requests, until the follower's next request has been answered or can no longer come.
- * Three such calls would otherwise fail a request that is on its way:
+ * Express destroys the socket just after the response if the handler then throws. So does the timer of
+ * `keepAliveTimeout`, which runs before a thread that was blocked reads again. Either would fail a request on its way.
  *
- * - Express's, just after the response, if the handler then throws
- * - that of `server.close()`
- * - that of `keepAliveTimeout`, whose timer runs before a thread that was blocked reads again
+ * A server that closes does not wait, because the next request could be an endless stream.
  */
 class ConfirmedSocket {
   #response: ServerResponse;
   #requestedAt = SYSTEM_CLOCK.now();
   #isEnding = false;
 
-  constructor(socket: Socket, response: ServerResponse) {
+  constructor(socket: Socket, response: ServerResponse, server: Server) {
     this.#response = response;
     const { destroy } = socket;
     socket.destroy = (...given): Socket => {
@@ -102,6 +114,8 @@ class ConfirmedSocket {
         return destroy.apply(socket, given);
       }
       this.#isEnding = true;
+      // `close` destroys the idle sockets before it stops listening.
+      queueMicrotask(() => server.listening || destroy.call(socket));
       // The immediate lets the server read what has arrived.
       const end = (): void => void setImmediate(() => this.#response === latest && destroy.call(socket));
       setTimeout(end, Math.max(1, this.#requestedAt + LINGER - SYSTEM_CLOCK.now())).unref();

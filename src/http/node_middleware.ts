@@ -136,21 +136,21 @@ function incomingOf(
   const headers = listOf(request.rawHeaders);
   const { host, ":authority": authority } = request.headers;
   if (host === undefined && typeof authority === "string") headers.push(["host", authority]);
+  const length = request.headers["content-length"];
   // In HTTP/2, no header has to announce a body.
-  const hasBody = announcesBody(request.headers) || request.httpVersionMajor > 1;
+  const hasBody = length !== "0" && (announcesBody(request.headers) || request.httpVersionMajor > 1);
   return {
     method: request.method!,
     target: request.originalUrl ?? request.url!,
     ...asBelieved(headers, frameworkRequest),
     client: socketOf(request),
-    outlastsResponse: true,
     hasLeft: () => hasLeft,
     onLeave(act): () => void {
       response.on("close", act);
       return () => response.off("close", act);
     },
     isBodyUsed: () => request.readableDidRead,
-    takeBody: () => isSmallBody(request.headers["content-length"]) ? bytesOf(request) : hasBody ? request : undefined,
+    takeBody: () => isSmallBody(length) ? bytesOf(request) : hasBody ? request : undefined,
   };
 }
 

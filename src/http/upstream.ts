@@ -57,6 +57,8 @@ interface Visit {
 /** A leader's server. */
 export class Upstream {
   readonly url: URL;
+  /** Whether only `Connection: close` makes it close first. See `markResponse` in `keep_alive.ts`. */
+  wantsCloseHeader = false;
   readonly #visits = new Map<Client, Visit>();
   #heardAt = -Infinity;
   #pausedUntil = -Infinity;

@@ -113,12 +113,14 @@ const WITH_BOTH = {
     assert.notEqual(await client.send(), kept);
   },
 
-  async "an upload on a connection that is not kept makes the leader close first"(wrapper) {
-    const leader = await serveNode((request, response) => {
-      const isLast = () => request.headers.connection === "close" || !response.shouldKeepAlive;
-      bytesOf(request).then(() => response.end(String(isLast())));
+  async "only an upload leaves it to the leader when to close"(wrapper) {
+    const leader = await serveNode(async (request, response) => {
+      await bytesOf(request);
+      response.end(`${request.headers.connection}, ${request.headers["x-democracy-hop-connection"]?.split(" ")[0]}`);
     });
-    assert.equal((await ask(await followerOf(leader, FORMS[wrapper]), { body: UPLOAD })).text, "true");
+    const port = await followerOf(leader, FORMS[wrapper]);
+    assert.equal((await ask(port, { body: UPLOAD })).text, "keep-alive, close");
+    for (const body of ["", "a"]) assert.equal((await ask(port, { body })).text, "close, undefined");
   },
 
   async "a leader that confirms nothing gets each request on a new connection"(wrapper) {
@@ -168,7 +170,9 @@ const ALONE = {
   },
 
   async "a leader's socket is not reused for a client without a socket of its own"() {
-    const leader = await openLeader();
+    const leader = await openLeader(({ url, headers, socket }, response) => {
+      response.end(url === "/connection" ? headers.connection : `${socket.remotePort}`);
+    });
     const inHttp2 = await followerOf(leader.port, (member) => {
       const middleware = leaderMiddleware(member);
       return listen(http2.createServer((request, response) => middleware(request, response, ignore)));
@@ -176,6 +180,7 @@ const ALONE = {
     const session = http2.connect(`http://127.0.0.1:${inHttp2}`);
     const withoutArgument = (member) => serveFetch((request) => onLeader(member, ignore)(request));
     const forms = [withoutArgument, ...HAS_OWN_SERVER ? [FORMS.onLeader] : []];
+    assert.equal(String(await bytesOf(session.request({ ":path": "/connection" }))), "close");
     const sends = [() => bytesOf(session.request()).then(String)];
     for (const form of forms) sends.push(clientOf(await followerOf(leader.port, form)).send);
     for (const send of sends) {
@@ -205,6 +210,48 @@ const ALONE = {
     advance(2000);
     sockets[idle.socket.localPort].destroy();
     await until(() => idle.socket.destroyed);
+  },
+
+  async "node:http closes first after an upload that it has read"() {
+    const { socket, send } = await rawFollower((await openLeader(readsUnlessEarly)).port);
+    assert.match(await send({ wish: "close", body: String(UPLOAD) }), /^HTTP\/1.1 200 .*connection: close/isu);
+    await until(() => socket.destroyed);
+  },
+
+  async "the servers of Deno and Bun are told to close first, from the second upload on"() {
+    const form = (member) => {
+      const handle = onLeader(
+        member,
+        (request) => request.text().then(() => new Response(request.headers.get("connection"))),
+      );
+      return serveFetch((request) => handle(request));
+    };
+    const port = await pair(form, FORMS.onLeader);
+    const send = async () => (await ask(port, { body: UPLOAD })).text;
+    assert.deepEqual([await send(), await send()], ["keep-alive", HAS_OWN_SERVER ? "close" : "keep-alive"]);
+  },
+
+  async "a server that closes waits for no further request"() {
+    const { port, server, sockets } = await openLeader(readsUnlessEarly);
+    const { socket, send } = await rawFollower(port);
+    await send({ wish: "keep" });
+    server.closeAllConnections();
+    server.close();
+    await undefined;
+    assert.equal(sockets[socket.localPort].destroyed, true);
+  },
+
+  async "a client's JSON among the arguments names no connection"() {
+    const json = { requestIP: "a", incoming: { socket: {}, httpVersionMajor: 1 }, remoteAddr: { port: 1 } };
+    const form = (member) => {
+      const forward = onLeader(member, ignore);
+      return serveFetch((request, server) => forward(request, json, server));
+    };
+    const port = await pair(LEADERS.onLeader, form);
+    const [first, second] = [clientOf(port), clientOf(port)];
+    const kept = await first.warmUp();
+    assert.notEqual(await second.warmUp(), kept);
+    assert.equal(await first.send(), kept);
   },
 
   async "the leader closes after an upload that it has answered early"() {
