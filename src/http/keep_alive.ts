@@ -40,6 +40,8 @@ interface Exchange {
 
 const confirmed = new WeakMap<Socket, ConfirmedSocket>();
 let isSubscribed = false;
+/** Whether a wish has reached a `node:http` server of this thread. */
+let hasNodeServer = false;
 
 /** Grants the wishes in all `node:http` servers of this thread. Only this channel shows the socket behind a `Request`. */
 export function grantWishes(): void {
@@ -54,6 +56,7 @@ export function grantWishes(): void {
 }
 
 function grant(header: string, { request, response, server }: Exchange): void {
+  hasNodeServer = true;
   const { socket } = request;
   const [wish, port] = header.split(" ");
   // Otherwise this is the connection of a proxy, which expects neither a 102 nor a close that no header has announced.
@@ -85,6 +88,7 @@ function grant(header: string, { request, response, server }: Exchange): void {
  * @param isKnown Whether the handler has got the server's argument. Otherwise `node:http` may be behind an adapter.
  */
 export function markResponse(response: Response, isKnown: boolean): Response {
+  if (!isKnown && hasNodeServer) return response;
   try {
     response.headers.set(WISH_HEADER, isKnown ? "keep" : "close");
   } catch {
@@ -101,11 +105,13 @@ export function markResponse(response: Response, isKnown: boolean): Response {
  * A server that closes does not wait, because the next request could be an endless stream.
  */
 class ConfirmedSocket {
+  readonly #server: Server;
   #response: ServerResponse;
   #requestedAt = SYSTEM_CLOCK.now();
   #isEnding = false;
 
   constructor(socket: Socket, response: ServerResponse, server: Server) {
+    this.#server = server;
     this.#response = response;
     const { destroy } = socket;
     socket.destroy = (...given): Socket => {
@@ -126,6 +132,7 @@ class ConfirmedSocket {
   noteRequest(response: ServerResponse): void {
     this.#response = response;
     this.#requestedAt = SYSTEM_CLOCK.now();
-    if (this.#isEnding) response.shouldKeepAlive = false;
+    // `close` spares a connection that is busy, which a follower would go on using.
+    if (this.#isEnding || !this.#server.listening) response.shouldKeepAlive = false;
   }
 }

@@ -7,6 +7,7 @@ import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
 import net from "node:net";
+import { getRequestListener } from "@hono/node-server";
 import { leaderMiddleware, onLeader } from "@polis/democracy/http";
 import { ask, bytesOf, FORMS, ignore, listen, open, play, Replica, serveFetch, serveNode, until } from "./replicas.mjs";
 
@@ -138,6 +139,20 @@ const WITH_BOTH = {
 };
 
 const ALONE = {
+  // This comes first, because the thread must not have served a follower in `node:http` yet.
+  async "without the server's argument, only the servers of Deno and Bun are told to close after an upload"() {
+    const tellsConnection = (request) => request.text().then(() => new Response(request.headers.get("connection")));
+    const inAdapter = (handle) => serveNode(getRequestListener(handle, { overrideGlobalObjects: false }));
+    for (const [serve, expected] of HAS_OWN_SERVER ? [[serveFetch, "close"], [inAdapter, "keep-alive"]] : []) {
+      const port = await pair(
+        (member) => serve((request) => onLeader(member, tellsConnection)(request)),
+        FORMS.onLeader,
+      );
+      const send = async () => (await ask(port, { body: UPLOAD })).text;
+      assert.deepEqual([await send(), await send()], ["keep-alive", expected]);
+    }
+  },
+
   async "a kept connection ends with its client, and when the leader is silent"() {
     const leader = await openLeader();
     const port = await followerOf(leader.port, FORMS.leaderMiddleware);
@@ -218,17 +233,14 @@ const ALONE = {
     await until(() => socket.destroyed);
   },
 
-  async "the servers of Deno and Bun are told to close first, from the second upload on"() {
-    const form = (member) => {
-      const handle = onLeader(
-        member,
-        (request) => request.text().then(() => new Response(request.headers.get("connection"))),
-      );
-      return serveFetch((request) => handle(request));
-    };
-    const port = await pair(form, FORMS.onLeader);
-    const send = async () => (await ask(port, { body: UPLOAD })).text;
-    assert.deepEqual([await send(), await send()], ["keep-alive", HAS_OWN_SERVER ? "close" : "keep-alive"]);
+  async "a server that has closed ends a connection that was busy then"() {
+    const { port, server } = await openLeader((
+      request,
+      response,
+    ) => (server.close(), readsUnlessEarly(request, response)));
+    const { send } = await rawFollower(port);
+    await send({ wish: "keep" });
+    assert.match(await send(), /^HTTP\/1.1 200 .*connection: close/isu);
   },
 
   async "a server that closes waits for no further request"() {
