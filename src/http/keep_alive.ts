@@ -4,7 +4,7 @@
  * The side that closes first keeps the connection in TIME_WAIT for a minute. On a follower, that blocks a port, so the
  * leader should close first. If the follower is to reuse the connection instead, the leader must not close it just as
  * the next request is on its way. So the follower states its _wish_, and reuses only a connection that the leader has
- * _confirmed_. A leader of 0.16.0, or a server without a wrapper, confirms none.
+ * _confirmed_. A leader of 0.16.0, or one without a wrapper, confirms none.
  *
  * @module
  */

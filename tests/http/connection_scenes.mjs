@@ -234,13 +234,14 @@ const ALONE = {
   },
 
   async "a server that has closed ends a connection that was busy then"() {
-    const { port, server } = await openLeader((
-      request,
-      response,
-    ) => (server.close(), readsUnlessEarly(request, response)));
-    const { send } = await rawFollower(port);
-    await send({ wish: "keep" });
-    assert.match(await send(), /^HTTP\/1.1 200 .*connection: close/isu);
+    const { port, server } = await openLeader((request, response) => {
+      request.resume();
+      setTimeout(() => (server.listening && server.close(), response.end("done")));
+    });
+    const { socket, send } = await rawFollower(port);
+    assert.match(await send({ wish: "keep" }), /^HTTP\/1.1 102 .*done$/su);
+    await send();
+    await until(() => socket.destroyed);
   },
 
   async "a server that closes waits for no further request"() {

@@ -41,7 +41,13 @@ function checkSections({ args, output }: Run): void {
 
 function checkFootprint({ output }: Run): void {
   for (const row of ["Node \\S+ +empty worker", "Node \\S+ +package", "Deno \\S+ +package", "Deno \\S+ +sources"]) {
-    assertMatch(output, new RegExp(`^${row}( +[+-][\\d.]+){5}`, "mu"), `the table should have figures for ${row}`);
+    const ratio = row.endsWith("worker") ? "" : " +[\\d.]+";
+    const added = " +[+-][\\d.]+";
+    assertMatch(
+      output,
+      new RegExp(`^${row}${added}${ratio}(${added}){4}`, "mu"),
+      `the table should have figures for ${row}`,
+    );
   }
 }
 
