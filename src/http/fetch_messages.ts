@@ -61,12 +61,19 @@ export function clientOf(request: Request, rest: readonly unknown[]): Client | u
       const { address, port } = given.requestIP(request) ?? {};
       return port ? `${address} ${port}` : undefined;
     }
-    if (IS_DENO && "remoteAddr" in given && !Object.hasOwn(given, "remoteAddr")) {
-      const { hostname, port } = given.remoteAddr ?? {};
-      return port ? `${hostname} ${port}` : undefined;
-    }
+    if (IS_DENO && "remoteAddr" in given && !Object.hasOwn(given, "remoteAddr")) return addressInDeno(given);
   }
   return undefined;
+}
+
+function addressInDeno(info: ServerArgument): string | undefined {
+  try {
+    const { hostname, port } = info.remoteAddr ?? {};
+    return port ? `${hostname} ${port}` : undefined;
+  } catch {
+    // The handler has responded, and passes a copy of its request on in the background.
+    return undefined;
+  }
 }
 
 export function incomingOf(request: Request, client: Client | undefined, idleLimit?: IdleLimit): Incoming {

@@ -78,10 +78,11 @@ Deno.test("a connection is not reused after bytes that answer no request", async
   assertEquals(rig.connect(upstream, "a") === connection, false);
 });
 
-Deno.test("a connection is not reused after an upload that is shorter than announced", async () => {
-  for (const length of [4, 5]) {
+Deno.test("a connection is not reused after a body that is shorter than announced", async () => {
+  const bodies = [() => new PassThrough().end("abcd"), () => Promise.resolve(new Uint8Array(4))];
+  for (const [takeBody, length] of bodies.flatMap((body) => [[body, 4], [body, 5]])) {
     await using rig = await leader();
-    const request = { headers: [["content-length", `${length}`]], takeBody: () => new PassThrough().end("abcd") };
+    const request = { headers: [["content-length", `${length}`]], takeBody };
     const { connection, ended } = await exchange(rig, CONFIRMS, request);
     await ended;
     // The leader gets its time to close first.
