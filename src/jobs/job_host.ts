@@ -100,6 +100,8 @@ export interface JobHost {
   isBesideListed(): boolean;
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;
+  /** Whether this member knows a leader of the election, even if it is no candidate there. */
+  isLed(election: string): boolean;
   /** Makes the member a candidate in the election of a job. `target` receives the election's events. */
   enter(election: string, occupant: JobOccupant, target: EventSink): NamedHandle;
   /** Sends a value to the jobs of all live peers, at best effort. */
@@ -161,6 +163,7 @@ function hostFor(member: LocalMember): JobHost {
     peersRecord: () => member.peersRecord(),
     isBesideListed: () => member.isBesideListed(),
     whyNobody: () => member.quorum().why,
+    isLed: (election) => named.leaderOf(election) !== null,
     enter(election, occupant, target): NamedHandle {
       member.checkMayEnter([election]);
       return named.enter(election, { byWeight: false, rebalances: true, ...waits, occupant, needsLead }, target);

@@ -8,10 +8,11 @@ import type { JobStatus } from "../jobs/status.ts";
 import { timeOf, unixTimeOf } from "./iso_time.ts";
 
 type LastRun = NonNullable<JobStatus["last"]>;
-type SidecarRun = Omit<LastRun, "at" | "startedAt" | "lostAt"> & {
+type SidecarRun = Omit<LastRun, "at" | "startedAt" | "lostAt" | "cancelledAt"> & {
   readonly at: string | null;
   readonly startedAt: string | null;
   readonly lostAt?: string | null;
+  readonly cancelledAt?: string | null;
 };
 type SidecarFiring = Omit<NonNullable<JobStatus["givenUp"]>[number], "at"> & { readonly at: string | null };
 
@@ -51,12 +52,14 @@ export function jobStatusOf({ waiting, givenUp, ...job }: SidecarJob): JobStatus
 }
 
 /** Gives a run ISO 8601 times. */
-export function sidecarRunOf({ lostAt, ...run }: LastRun): SidecarRun {
+export function sidecarRunOf({ lostAt, cancelledAt, ...run }: LastRun): SidecarRun {
   const loss = lostAt !== undefined && { lostAt: timeOf(lostAt) };
-  return { ...run, at: timeOf(run.at), startedAt: timeOf(run.startedAt), ...loss };
+  const cancel = cancelledAt !== undefined && { cancelledAt: timeOf(cancelledAt) };
+  return { ...run, at: timeOf(run.at), startedAt: timeOf(run.startedAt), ...loss, ...cancel };
 }
 
-function runInfoOf({ lostAt, ...run }: SidecarRun): LastRun {
+function runInfoOf({ lostAt, cancelledAt, ...run }: SidecarRun): LastRun {
   const loss = lostAt !== undefined && { lostAt: unixTimeOf(lostAt) ?? NaN };
-  return { ...run, at: unixTimeOf(run.at), startedAt: unixTimeOf(run.startedAt) ?? NaN, ...loss };
+  const cancel = cancelledAt !== undefined && { cancelledAt: unixTimeOf(cancelledAt) ?? NaN };
+  return { ...run, at: unixTimeOf(run.at), startedAt: unixTimeOf(run.startedAt) ?? NaN, ...loss, ...cancel };
 }

@@ -5,6 +5,7 @@
  */
 
 import type { LoggedCommand } from "../jobs/records/commands.ts";
+import { shownOutcome } from "../jobs/rules/attention.ts";
 import { BOARD_LIMITS } from "./limits.ts";
 import type { JobReport, RunReport } from "./page/overview.ts";
 import type { Note } from "./page/trace.ts";
@@ -14,6 +15,7 @@ const COMMAND_NOTES: ReadonlyMap<string, string> = new Map([
   ["pause", "was paused"],
   ["resume", "was resumed"],
   ["cancel", "was told to cancel its run"],
+  ["cancel attempts", "had its remaining attempts cancelled"],
   ["retry", "was told to retry a firing"],
   ["dismiss", "had its undone firings dismissed"],
   ["remove", "was removed"],
@@ -47,7 +49,8 @@ function commandNote({ name, verb, at }: LoggedCommand): Note {
 }
 
 function failureNote(name: string, run: RunReport): Note {
-  const { startedAt, duration, lostAt, outcome, attempt, runner, error, isCancelled } = run;
+  const { startedAt, duration, lostAt, outcome, attempt, runner, error } = run;
+  const isCancelled = shownOutcome(run) === "cancelled";
   const end = duration === null ? lostAt : startedAt + duration;
   const loss = end === undefined ? "began a run that was later lost" : "lost a run";
   const what = isCancelled ? "was cancelled" : outcome === "lost" ? loss : `failed on ${runner}`;

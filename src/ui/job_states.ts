@@ -5,14 +5,16 @@
  */
 
 import type { JobStatus } from "../jobs/status.ts";
-import { isFailing, isHeldUp, isRetry, owedFirings, shownOutcome } from "../jobs/rules/attention.ts";
-import { FAULTS, type JobState } from "./page/overview.ts";
+import { isFailing, isHeldUp, isRetry, owedFirings } from "../jobs/rules/attention.ts";
+import { type Fault, FAULTS, type JobState } from "./page/overview.ts";
 
 /** A job and its states. */
 export interface Judged {
   readonly job: JobStatus;
-  /** The state that the job's row shows, and under which the top line counts it. */
+  /** The state that the job's row shows. */
   readonly state: JobState;
+  /** The fault under which the top line counts it. It is also its `state`, unless the job is paused. */
+  readonly fault: Fault | undefined;
   /** All states that the job is in. The filter finds it by each. */
   readonly states: readonly JobState[];
 }
@@ -21,23 +23,23 @@ const BY_NAME = new Intl.Collator("en", { numeric: true });
 
 /** Returns the states that a job is in, beginning with the one to show. */
 function statesOf(job: JobStatus): [JobState, ...JobState[]] {
-  const { isPaused, pattern, overdueSince, last, waiting, latestEnding } = job;
+  const { isPaused, pattern, overdueSince, overdueReason, last, waiting } = job;
   const isRunning = last?.outcome === "running";
-  const isOverdue = overdueSince !== null;
+  const isCatchingUp = overdueReason === "catching-up";
+  const isOverdue = overdueSince !== null && !isCatchingUp;
   const conditions: [JobState, boolean][] = [
     ["paused", isPaused],
-    ["hung", isOverdue && isRunning],
+    ["hung", overdueReason === "hung"],
     // A failed firing that holds up later ones is the cause, so it comes before "overdue".
     ["failing", isOverdue && isHeldUp(job)],
     ["overdue", isOverdue],
-    // The retry of an older firing must not hide that the latest has failed.
-    ["failing", latestEnding === "failed" && isFailing(job)],
-    ["retrying", isRetry(last)],
     ["failing", isFailing(job)],
     ["undone", owedFirings(job) > 0],
+    ["retrying", isRetry(last)],
+    ["catching up", isCatchingUp],
     ["running", isRunning],
     ["waiting", last === null || waiting !== undefined],
-    ["cancelled", last !== null && shownOutcome(last) === "cancelled"],
+    ["cancelled", last?.isCancelled === true && last.outcome !== "succeeded"],
   ];
   const [shown = pattern === null ? "done" : "ok", ...hidden] = conditions.filter(([, holds]) => holds)
     .map(([state]) => state);
@@ -50,7 +52,7 @@ function statesOf(job: JobStatus): [JobState, ...JobState[]] {
  * that a healthy job's row does not move each time that the job runs.
  */
 function rankOf(state: JobState): number {
-  const first: readonly JobState[] = [...FAULTS, "undone", "retrying", "paused", "cancelled"];
+  const first: readonly JobState[] = [...FAULTS, "undone", "retrying", "catching up", "paused", "cancelled"];
   return first.includes(state) ? first.indexOf(state) : first.length + Number(state === "done");
 }
 
@@ -58,9 +60,17 @@ function rankOf(state: JobState): number {
 export function judge(jobs: readonly JobStatus[]): Judged[] {
   const judged = jobs.map((job) => {
     const states = statesOf(job);
-    return { job, state: states[0], states };
+    const fault = states.find((state): state is Fault => FAULTS.some((each) => each === state));
+    return { job, state: states[0], fault, states };
   });
   return judged.sort((one, other) =>
-    rankOf(one.state) - rankOf(other.state) || BY_NAME.compare(one.job.name, other.job.name)
+    rankOf(one.fault ?? one.state) - rankOf(other.fault ?? other.state) || BY_NAME.compare(one.job.name, other.job.name)
   );
+}
+
+/** Whether the filter finds a job: by a part of its name, by a state, or as "failed", which includes a paused job. */
+export function isFoundBy(filter: string, { job, states }: Judged): boolean {
+  const wanted = filter.trim().toLowerCase();
+  return job.name.toLowerCase().includes(wanted) || states.some((state) => state === wanted) ||
+    (wanted === "failed" && job.failures > 0);
 }

@@ -205,11 +205,11 @@ Deno.test("an overdue job has a hint, and each receipt says what follows", async
   using folder = temporaryFolder();
   const jobs = await recorded(folder.cwd);
   const cases = [
-    ["list", "may no longer be declared by any member"],
+    ["list", "No member seems to declare report."],
     ["trigger report", "member that declares the job begins it"],
     ["trigger report", "no further run is added"],
     ["resume report", "is not paused"],
-    ["pause report", "is paused"],
+    ["pause report", "a triggered run waits, and still begins"],
     ["resume report", "is resumed"],
     ["pause seed", "is paused"],
     ["cancel seed", "runs it again, unless it is paused"],
@@ -284,17 +284,18 @@ Deno.test("jobs dismiss prints its receipt, and the firings can still be retried
   assertEquals(JSON.parse((await jobs("dismiss", "report", "--json")).stdout).action, "dismiss");
 });
 
-Deno.test("jobs cancels a firing between attempts, and shows it as cancelled except in JSON's outcome", async () => {
+Deno.test("jobs cancels a firing between attempts, keeps its failure, and withdraws a trigger", async () => {
   using folder = temporaryFolder();
   const { jobs, hour } = await failing(folder.cwd, { retries: 1, backoff: 10_000 });
   assertStringIncludes((await jobs()).stdout, `report: the firing for ${hour}:04:00Z waits for attempt 2`);
   const [{ waiting }] = JSON.parse((await jobs("--json")).stdout);
+  await jobs("trigger", "report");
   const { stdout } = await jobs("cancel", "report", "--started", waiting.startedAt);
-  assertStringIncludes(stdout, `for ${hour}:04:00Z is cancelled after attempt 1`);
+  assertStringIncludes(stdout, `for ${hour}:04:00Z is cancelled after attempt 1; the trigger that was waiting is with`);
   assertMatch((await jobs()).stdout, /^report .* cancelled/mu);
-  assertMatch((await jobs("history", "report")).stdout, /ERROR\n\S+ +cancelled/u);
+  assertMatch((await jobs("history", "report")).stdout, /ERROR\n\S+ +failed, then cancelled/u);
   const status = await call(["--witness", "local:billing", "--witness-directory", folder.cwd], {}, "status");
-  assertMatch(status.stdout, /failing: 0[^]*cancelled on[^]*can be retried/u);
+  assertMatch(status.stdout, /failing: 1[^]*failed, then cancelled on[^]*can be retried/u);
   const [{ outcome, isCancelled }] = JSON.parse((await jobs("history", "report", "--json")).stdout);
   assertEquals([outcome, isCancelled], ["failed", true]);
 });

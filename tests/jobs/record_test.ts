@@ -7,6 +7,7 @@ import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { lastFiring, withFiring } from "../../src/jobs/records/firing.ts";
 import { formatNames, parseNames } from "../../src/jobs/records/names.ts";
 import { formatJob, parseJob, recordedError } from "../../src/jobs/records/record.ts";
+import { plainError } from "../../src/base/log/error_text.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { collecting } from "../../support/harness/logged.ts";
 import { mapStore } from "../../support/harness/map_store.ts";
@@ -95,6 +96,22 @@ Deno.test("whatever is thrown is recorded as a short, printable text", () => {
     assertLess(new TextEncoder().encode(JSON.stringify(text)).length, 301);
     assert(text !== "" && !/\p{Cc}/u.test(text) && text.isWellFormed(), text);
   }
+});
+
+Deno.test("a thrown object is recorded and logged with its contents, and without its passwords", () => {
+  const cyclic = { status: 500 };
+  cyclic.self = cyclic;
+  const rows = [
+    [{ code: 42, reason: "quota" }, "{ code: 42, reason: 'quota' }"],
+    [{ message: { en: "no" } }, "{ message: { en: 'no' } }"],
+    [[{ db_password: "s3", author: "me" }], "[ { db_password: '***', author: 'me' } ]"],
+    [{ headers: { Authorization: "s3", "X-Api-Key": "s3" } }, "{ headers: { Authorization: '***', 'X-Api-Key': '***' } }"],
+    [{ url: "redis://a:s3@b", body: '{"password": "s\\"3"}' }, `{ url: 'redis://a:***@b', body: '{"password": "***"}' }`],
+    [{ headers: new Map([["cookie", "s3"]]), cause: new Error("no") }, "{ headers: '[object Map]', cause: 'Error: no' }"],
+    [Object.defineProperty({}, "lazy", { enumerable: true, get: never }), "{ lazy: '[getter]' }"],
+    [cyclic, `${"{ status: 500, self: ".repeat(4)}'…'${" }".repeat(4)}`],
+  ];
+  for (const [thrown, text] of rows) assertEquals([recordedError(thrown), plainError(thrown).message], [text, text]);
 });
 
 Deno.test("a recorded error shows where it was cut, and is never empty", () => {

@@ -11,6 +11,7 @@ import { runOnce } from "../../src/jobs/mod.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
+import { withCancel } from "../../src/jobs/records/cancel.ts";
 import { lastFiring, roomForRetries, withFiring, withPostponed } from "../../src/jobs/records/firing.ts";
 import { formatJob, recordedError } from "../../src/jobs/records/record.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
@@ -116,8 +117,10 @@ Deno.test("a pod's record with two long errors, one of a postponed retry, fits i
   const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1, givenUp };
   const blocked = { ...record, last: { ...last, outcome: "lost" }, used: 3, lostAt: at, blocked: [12, 330] } as const;
   for (const [postponed, latest] of [[record, record], [blocked, record], [record, blocked], [blocked, blocked]]) {
-    const text = formatJob(withFiring(withPostponed(record, lastFiring(postponed)), lastFiring(latest)));
-    assertLess(new TextEncoder().encode(text).length, largestRecord("").length);
+    const both = withFiring(withPostponed(record, lastFiring(postponed)), lastFiring(latest));
+    for (const each of [both, withCancel({ ...both, givenUp: givenUp.slice(1) }, both.last, at)]) {
+      assertLess(new TextEncoder().encode(formatJob(each)).length, largestRecord("").length);
+    }
   }
 });
 

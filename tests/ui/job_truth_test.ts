@@ -57,9 +57,9 @@ Deno.test("firings behind a cancelled wait are not overdue while the command tra
   await job.fake.advance(55_000);
   await job.stop();
   await job.admin.cancel("a");
-  assertEquals(await job.shown(), ["cancelled", ""]);
+  assertEquals(await job.shown(), ["failing", "no 0", "failing"]);
   await job.fake.advance(36_000);
-  assertEquals(await job.shown(), ["overdue", "", "overdue"]);
+  assertEquals(await job.shown(), ["overdue", "no 0", "overdue"]);
 });
 
 Deno.test("no other command hides an overdue job after a cancel", async () => {
@@ -123,7 +123,7 @@ Deno.test("an old cancel does not hide the errors of a later firing", async () =
   const end = Promise.withResolvers();
   job.work = (run) => run.attempt < 3 ? fail(run) : end.promise;
   await job.fake.advance(MINUTE + 10_000);
-  assertEquals(await job.shown(), ["retrying", "2 failed attempts in a row: no 2"]);
+  assertEquals(await job.shown(), ["failing", "2 failed attempts in a row. Earlier attempt: no 2", "failing"]);
   end.resolve();
 });
 
@@ -139,15 +139,21 @@ Deno.test("a command that the browser sends again is carried out once", async ()
   }
 });
 
-Deno.test("a job is not failing while the run after a cancel is in progress", async () => {
+Deno.test("a cancel does not end a failure, and neither does the run after it until it succeeds", async () => {
   await using job = jobThat(fail);
   await job.fake.advance(MINUTE + 5000);
   job.work = hang;
   await job.fake.advance(MINUTE);
-  assertEquals(await job.shown(), ["failing", "no 1", "failing"]);
+  const failing = ["failing", "Earlier attempt: no 1", "failing"];
+  assertEquals(await job.shown(), failing);
+  const end = Promise.withResolvers();
+  job.work = () => end.promise;
   await job.admin.cancel("a");
   await job.fake.advance(MINUTE);
-  assertEquals(await job.shown(), ["running", ""]);
+  assertEquals([await job.shown(), (await job.admin.list())[0].latestEnding], [failing, "cancelled"]);
+  end.resolve();
+  await job.fake.advance(1000);
+  assertEquals(await job.shown(), ["ok", ""]);
 });
 
 Deno.test("the retry of an old firing leaves a job failing until a later firing succeeds", async () => {
@@ -177,6 +183,57 @@ Deno.test("the retry of an old firing leaves a job failing until a later firing 
     await job.fake.advance(2000);
     assertEquals(await job.shown(), ["ok", ""], `another old retry after the ${way}`);
   }
+});
+
+Deno.test("a job stays failing in an operator's retry, but not while it repeats a run that was cut off", async () => {
+  await using job = jobThat(fail, { pattern: "1 0 * * *" });
+  await job.fake.advance(MINUTE + 5000);
+  job.work = hang;
+  await job.admin.retry("a");
+  await job.fake.advance(2000);
+  assertEquals(await job.shown(), ["failing", "Earlier attempt: no 1", "failing"]);
+
+  await using network = memoryNetwork();
+  const members = network.cluster(3, { cluster: "shop", witness: network.witness(), logger: quiet });
+  let runner;
+  for (const member of members) {
+    schedule(member, "a", "1 0 * * *", (run) => (runner = member, hang(run)), { patience: 1000 });
+  }
+  await network.advance(2 * MINUTE);
+  void runner.close();
+  await network.advance(MINUTE);
+  const asked = overviewFrom(page(runner));
+  await network.advance(1000);
+  const { jobs: [{ state, failures }], faults } = await asked;
+  assertEquals([state, failures, faults], ["retrying", 1, []]);
+});
+
+Deno.test("a cancel between attempts keeps the failure, and has its own time in the log", async () => {
+  await using job = jobThat(fail, { pattern: "1 * * * *", retries: 5, backoff: 30 * MINUTE });
+  await job.fake.advance(11 * MINUTE);
+  const cancelled = await job.admin.cancel("a");
+  const status = { ...(await job.admin.list())[0], last: cancelled };
+  assertEquals(sidecarJobOf(status).last.cancelledAt, new Date(START + 11 * MINUTE).toJSON());
+  assertEquals(jobStatusOf(sidecarJobOf(status)), status);
+  job.work = () => {};
+  // After the next run, only the history has the cancelled one.
+  for (const ms of [0, 60 * MINUTE]) {
+    await job.fake.advance(ms);
+    const { notes } = await overviewFrom(page(job.fake));
+    assertEquals(notes.map(({ at, text }) => [Math.floor((at - START) / MINUTE), text]), [
+      [1, `failed on ${job.fake.id}: no 1`],
+      [11, "had its remaining attempts cancelled"],
+    ]);
+  }
+});
+
+Deno.test("after a trigger, a pause and a cancel, no run begins", async () => {
+  let runs = 0;
+  await using job = jobThat((run) => (runs++, hang(run)));
+  await job.fake.advance(3 * MINUTE);
+  for (const verb of ["trigger", "pause", "cancel"]) await job.admin[verb]("a");
+  await job.fake.advance(5 * MINUTE);
+  assertEquals([runs, await job.shown()], [1, ["paused", ""]]);
 });
 
 Deno.test("the history says which runs were triggered", async () => {

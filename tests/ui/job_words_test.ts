@@ -19,6 +19,7 @@ Deno.test("a job shows when it is due, unless it is paused", () => {
     [{ next: NOW + 59_999 }, "Next in 59 s", NOW + 59_999],
     [{ next: NOW + 1000, overdueSince: NOW - 60_000 }, "Due 1 min 0 s ago", NOW - 60_000],
     [{ next: NOW, state: "paused" }, "No firing until resumed"],
+    [{ state: "paused", isTriggered: true }, "Triggered, and runs despite the pause"],
     [{ pattern: null, state: "paused" }, "Calls wait until resumed"],
     [{ pattern: null }, ""],
   ];
@@ -43,12 +44,13 @@ Deno.test("a job shows the age and the length of its latest run", () => {
 Deno.test("a failing job shows its latest error, with the runner if that was another one", () => {
   const failed = runOf({ outcome: "failed", error: "down" });
   const retry = runOf({ outcome: "running", runner: "b", attempt: 3 });
-  const jobs = [{ failures: 0 }, { state: "cancelled" }, {}, { failures: 2, runs: [retry, failed] }];
+  const jobs = [{ failures: 0 }, {}, { failures: 2 }, { failures: 2, runs: [retry, failed] }, { runs: [retry] }];
   assertEquals(jobs.map((fields) => textsOf({ failures: 1, runs: [failed], ...fields }).error), [
     "",
-    "",
     "down",
-    "2 failed attempts in a row: down (on a)",
+    "2 failed attempts in a row: down",
+    "2 failed attempts in a row. Earlier attempt: down (on a)",
+    "An earlier attempt has failed",
   ]);
   assertEquals(textsOf({ state: "retrying", runs: [retry] }).badge, "Retrying, attempt 3");
   assertEquals(runTextsOf(failed), [dateOf(RUN.startedAt), "failed", "1.5 s", `due ${dateOf(5000)}`, "a", "down"]);
@@ -88,6 +90,8 @@ Deno.test("a receipt says what delays a command, or why it adds nothing", () => 
     ["retry", "paused", `The ${firing} will run again. It waits until the job is resumed.`],
     ["retry", "already asked", `A retry of the ${firing} is already waiting.`],
     ["pause", "running", "a is paused. Its run in progress goes on."],
+    ["pause", "triggered", "a is paused, but its triggered run still begins. Cancelling the current run withdraws it."],
+    ["cancel", "trigger withdrawn", "a is told to stop, and its trigger is withdrawn."],
     ["resume", undefined, "a is resumed."],
     ["resume", "idle", "a was not paused."],
     ["cancel", undefined, "a is told to stop its run."],

@@ -100,11 +100,12 @@ Deno.test("the filter finds a job by each of its states, and not only by the one
   for (const name of "cf") await jobAdmin(fake).pause(name);
   const handler = page(fake);
   const expected = {
-    running: "d:hung b:retrying c:paused a:running",
-    retrying: "b:retrying c:paused",
+    running: "d:hung b:failing c:paused a:running",
+    retrying: "b:failing c:paused",
     hung: "d:hung",
     overdue: "d:hung",
-    failing: "d:hung e:failing g:failing",
+    failing: "d:hung b:failing e:failing g:failing",
+    failed: "d:hung b:failing e:failing g:failing c:paused f:paused",
     undone: "e:failing f:paused",
     waiting: "g:failing",
     paused: "c:paused f:paused",
@@ -198,7 +199,7 @@ Deno.test("a job's row has its next firing, its last run and its latest error", 
   assertEquals(textsOf({ overdueSince: 11_000, failures: 3, runs }), [
     "Due 20 s ago",
     "Running for 30 s",
-    "3 failed attempts in a row: no",
+    "3 failed attempts in a row. Earlier attempt: no",
   ]);
 });
 
@@ -209,7 +210,7 @@ Deno.test("a job's row shows a trigger that waits", async () => {
   assertEquals(jobs.map((job) => jobTextsOf(job, now).trigger), ["", "Triggered, not yet begun"]);
 });
 
-Deno.test("a later attempt that runs is retrying, and no fault", async () => {
+Deno.test("the repetition of a lost run is retrying, and no fault", async () => {
   const store = await tenants(1);
   const last = { ...RUN, attempt: 2, duration: null, outcome: "running" } as const;
   store.texts.set(jobKey("shop", "tenant-0"), formatJob({ plan: null, last, failures: 1 }));
@@ -241,7 +242,7 @@ Deno.test("the page cancels only the run that it names", async () => {
   }
 });
 
-Deno.test("the page cancels a firing between attempts, which is no fault, and retries only the one it names", async () => {
+Deno.test("the page cancels a firing between attempts, and retries only the one it names", async () => {
   await using fake = new FakeDemocracy({ logger: quiet });
   const handler = page(fake, { actions: true });
   const work = ({ attempt }) => attempt === 1 && Promise.reject(new Error("no"));
@@ -252,9 +253,9 @@ Deno.test("the page cancels a firing between attempts, which is no fault, and re
   assertMatch(jobTextsOf(failing, 0).pending, /^The firing of .* waits for attempt 2$/u);
   const { at, startedAt } = failing.waiting;
   assertEquals(await post(handler, `deed=cancel&job=a&started=${startedAt}`), 200);
-  const { jobs: [cancelled], faults, notes } = await overviewFrom(handler);
-  assertEquals([cancelled.state, jobTextsOf(cancelled, 0).error, faults], ["cancelled", "", []]);
-  assert(notes.every(({ tone }) => tone === "plain"));
+  const { jobs: [cancelled] } = await overviewFrom(handler, "find=cancelled");
+  assertEquals([cancelled.state, jobTextsOf(cancelled, 0).error], ["failing", "no"]);
+  assertMatch(jobTextsOf(cancelled, 0).pending, /^Its remaining attempts were cancelled /u);
   for (const [time, status] of [["", 400], ["1e3", 400], ["9".repeat(400), 409], [at - 1, 409], [at, 200]]) {
     assertEquals(await post(handler, `deed=retry&job=a&at=${time}`), status);
   }
@@ -286,5 +287,5 @@ Deno.test("a row names the runner of the latest run, and that of an error from a
   const failed = { ...RUN, outcome: "failed", error: "down" };
   assertEquals(textsOf(), ["", ""]);
   assertEquals(textsOf(failed), ["on m1", "down"]);
-  assertEquals(textsOf({ ...RUN, outcome: "running", runner: "m2" }, failed), ["on m2", "down (on m1)"]);
+  assertEquals(textsOf({ ...RUN, outcome: "running", runner: "m2" }, failed), ["on m2", "Earlier attempt: down (on m1)"]);
 });

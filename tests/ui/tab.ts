@@ -29,7 +29,9 @@ export const jobOf = (name, fields = {}) => ({ ...JOB, name, ...fields });
 
 /** Returns a member's answer about these jobs. */
 export function overviewOf(jobs = [], fields = {}) {
-  const health = { error: null, paused: 0, faults: [], undone: { firings: 0, count: 0, names: [] }, absent: [] };
+  const none = { count: 0, names: [] };
+  const problems = { faults: [], unattended: none, catchingUp: none, undone: { firings: 0, ...none } };
+  const health = { error: null, paused: 0, absent: [], ...problems };
   const list = { total: jobs.length, found: jobs.length, offset: 0, jobs };
   return {
     cluster: "shop",

@@ -9,17 +9,12 @@ import { escapeUnprintable } from "../../base/printable.ts";
 import type { RunInfo } from "../../jobs/records/record.ts";
 import type { JobStatus } from "../../jobs/status.ts";
 import { formatDuration } from "../../base/duration_text.ts";
-import {
-  isFailing,
-  isHeldUp,
-  isRetry,
-  owedFirings,
-  shownOutcome,
-  UNDECLARED_HINT,
-} from "../../jobs/rules/attention.ts";
+import { isFailing, isRetry, owedFirings, shownEnding, unattendedHint } from "../../jobs/rules/attention.ts";
 
 /** How many of a job's firings one line names. */
 const FIRINGS_NAMED = 3;
+/** How many jobs the advice names. */
+const JOBS_NAMED = 10;
 
 /**
  * Returns a summary, and a line for each job with its notes below, or nothing if there are no jobs. `now` is in Unix
@@ -27,7 +22,8 @@ const FIRINGS_NAMED = 3;
  */
 export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
   if (jobs.length === 0) return [];
-  const overdue = jobs.filter(({ overdueSince }) => overdueSince !== null).length;
+  const catchingUp = jobs.filter(({ overdueReason }) => overdueReason === "catching-up").length;
+  const overdue = jobs.filter(({ overdueSince }) => overdueSince !== null).length - catchingUp;
   const failing = jobs.filter(isFailing).length;
   const paused = jobs.filter(({ isPaused }) => isPaused).length;
   const width = Math.max(...jobs.map(({ name }) => escapeUnprintable(name).length));
@@ -39,6 +35,7 @@ export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
   const undone = jobs.reduce((sum, job) => sum + owedFirings(job), 0);
   const summary = [
     `jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`,
+    ...(catchingUp === 0 ? [] : [`catching up: ${catchingUp}`]),
     ...(paused === 0 ? [] : [`paused: ${paused}`]),
     ...(undone === 0 ? [] : [`undone firings: ${undone}`]),
   ];
@@ -47,10 +44,8 @@ export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
 
 /** Returns one line of advice if any job is overdue for no visible reason. */
 export function hintsFor(jobs: readonly JobStatus[]): string[] {
-  const isUnattended = jobs.some((job) =>
-    job.overdueSince !== null && job.last?.outcome !== "running" && !isHeldUp(job)
-  );
-  return isUnattended ? [UNDECLARED_HINT] : [];
+  const names = jobs.filter(({ overdueReason }) => overdueReason === "unattended").map(({ name }) => name);
+  return names.length === 0 ? [] : [escapeUnprintable(unattendedHint(names.slice(0, JOBS_NAMED), names.length))];
 }
 
 /**
@@ -77,12 +72,14 @@ function namedFirings(label: string, firings: NonNullable<JobStatus["givenUp"]>)
 }
 
 /** Returns the labels, such as "PAUSED", that are printed at the start of a job's state. */
-export function marksOf({ isPaused, isTriggered, isCancelling, overdueSince }: JobStatus, now: number): string[] {
+export function marksOf(job: JobStatus, now: number): string[] {
+  const { isPaused, isTriggered, isCancelling, overdueSince, overdueReason } = job;
+  const lateness = overdueReason === "catching-up" ? "catching up, behind" : "OVERDUE";
   return [
     ...(isPaused ? ["PAUSED"] : []),
     ...(isTriggered ? ["TRIGGERED"] : []),
     ...(isCancelling ? ["CANCELLING"] : []),
-    ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
+    ...(overdueSince === null ? [] : [`${lateness} by ${formatDuration(now - overdueSince)}`]),
   ];
 }
 
@@ -105,7 +102,7 @@ export function latestFailure({ latestEnding }: JobStatus): string[] {
 
 /** Returns a run's outcome, or which attempt it is if it is a retry in progress. */
 export function outcomeOf(run: RunInfo): string {
-  return isRetry(run) ? `retrying, attempt ${run.attempt}` : shownOutcome(run);
+  return isRetry(run) ? `retrying, attempt ${run.attempt}` : shownEnding(run);
 }
 
 function runOf(run: RunInfo, now: number): string {

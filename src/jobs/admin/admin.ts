@@ -10,37 +10,22 @@ import { closestTo } from "../../base/closest.ts";
 import { describe } from "../../base/errors.ts";
 import { BOUNDS } from "../../base/limits.ts";
 import { isPrintable } from "../../base/printable.ts";
+import { JOB_PREFIX } from "../../core/message/job_prefix.ts";
 import { textBytes } from "../../core/message/size.ts";
 import { requireRuntime } from "../../base/runtime.ts";
 import { type JobHost, jobHostOf } from "../job_host.ts";
 import type { Witness } from "../../contracts/witness.ts";
-import {
-  CommandStore,
-  type Control,
-  type ControlChange,
-  retriesToKeep,
-  runIdOf,
-  versionOf,
-} from "../records/commands.ts";
+import { CommandStore, type Control, type ControlChange, retriesToKeep, versionOf } from "../records/commands.ts";
 import type { JobAdmin, JobAdminOptions } from "./controls.ts";
-import { asCancelled, type Firing, lastRunOf, type Retriable, roomForRetries, runOf } from "../records/firing.ts";
-import {
-  AdminError,
-  checkRetryIsKept,
-  firingToCancel,
-  firingToRetry,
-  replacedRun,
-  showsRun,
-  startsToDismiss,
-  timeIn,
-} from "./refusals.ts";
+import { lastRunOf, type Retriable, roomForRetries } from "../records/firing.ts";
+import { AdminError, checkRetryIsKept, firingToRetry, startsToDismiss, timeIn } from "./refusals.ts";
 import { Checks } from "../../base/checks.ts";
-import { withCancel } from "../records/cancel.ts";
+import { cancelFiring, type Cancellation, type CancelTarget } from "./cancel.ts";
 import { type Caller, StoreClient } from "../records/client.ts";
 import { clearHistory, readHistory } from "../records/history.ts";
 import { type JobListing, listJobs, readRecord } from "./listing.ts";
 import { operate, OPERATOR } from "./operation.ts";
-import { type Caveat, retryCaveat, triggerCaveat } from "../rules/caveats.ts";
+import { type Caveat, pauseCaveat, retryCaveat, triggerCaveat } from "../rules/caveats.ts";
 import { statusFrom } from "../rules/job_status.ts";
 import { addName, dropName, readNames } from "../records/names.ts";
 import { MemberJobs } from "../member/member_jobs.ts";
@@ -49,7 +34,6 @@ import {
   formatJob,
   isFinished,
   isRunning,
-  isSameRun,
   jobKey,
   type JobRecord,
   parseJob,
@@ -86,7 +70,7 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobAdmin {
     trigger: async (name) => void await admin.trigger(name),
     pause: async (name) => void await admin.pause(name),
     resume: async (name) => void await admin.resume(name),
-    cancel: (name, run) => admin.cancel(name, run),
+    cancel: async (name, run) => (await admin.cancel(name, run)).run,
     retry: async (name, options) => (await admin.retry(name, options)).firing,
     dismiss: (name) => admin.dismiss(name),
     remove: (name, options) => admin.remove(name, options?.force === true),
@@ -126,9 +110,11 @@ export class Admin {
   list(): Promise<JobListing> {
     return operate("list the jobs", async () => {
       const jobs = new Map([...this.#declared()].map(([name, job]) => [name, job.status()]));
+      const declared = new Set(jobs.keys());
+      const isDeclared = (name: string): boolean => declared.has(name) || this.#host?.isLed(JOB_PREFIX + name) === true;
       const listings: JobListing[] = [];
       for (const client of this.#stores()) {
-        const listing = await listJobs(client, this.#cluster, () => this.#now(), OPERATOR);
+        const listing = await listJobs(client, this.#cluster, () => this.#now(), OPERATOR, isDeclared);
         listings.push(listing);
         for (const job of listing.jobs) {
           // A job's name is listed before its record is written. An empty status must not replace that of a declared
@@ -151,46 +137,21 @@ export class Admin {
     });
   }
 
-  cancel(name: string, meant: { readonly startedAt: number } | undefined): Promise<RunInfo> {
+  cancel(name: string, meant: { readonly startedAt: number } | undefined): Promise<Cancellation> {
     return operate(`cancel the run of the job ${describe(name)}`, async (writer) => {
       if (meant !== undefined && !Number.isFinite(meant?.startedAt)) {
         throw new AdminError("refused", `the run must be an object with "startedAt" in ms, got ${describe(meant)}`);
       }
       const { client } = await this.#find(name);
-      const key = jobKey(this.#cluster, name);
-      let firing: Firing | undefined;
-      // The next attempt may begin before any member reads a command, so a firing that waits is ended in its record.
-      await client.update(key, (text) => {
-        const record = text === undefined ? undefined : parseJob(text, key);
-        firing = firingToCancel(record, meant, firing);
-        return firing.state === "waiting" ? formatJob(withCancel(record!, firing.run)) : undefined;
-      }, writer);
-      const { run } = firing!;
-      if (run.outcome !== "running") {
-        // The swap above has cancelled the firing. Storing the command only logs and dates it, and makes the members read
-        // the record sooner, so a failure is ignored.
-        const dated = (control: Control): Control => ({ ...control, cancelledAt: this.#now() });
-        await this.#change(client, "cancel", name, OPERATOR, dated).catch(() => {});
-        return runOf(asCancelled(firing!));
-      }
-      const cancelled = runIdOf(run);
-      await this.#change(client, "cancel", name, writer, async (control) => {
-        if (control.cancelled === cancelled) return undefined;
-        // The commands name only one cancelled run. If a later run has begun, this call must not overwrite its cancel.
-        if (!isSameRun(run, (await readRecord(client, this.#cluster, name, OPERATOR))?.last ?? null)) {
-          throw replacedRun();
-        }
-        return { ...control, cancelled, cancelledAt: this.#now() };
-      });
-      // The cancel is marked in the record only after the command is stored. A slow operator's swap can lose against
-      // every renewal of the run's lease, but a runner that has read the command writes the mark itself.
-      await client.update(key, (text) => {
-        const record = text === undefined ? undefined : parseJob(text, key);
-        if (!showsRun(record, run)) throw replacedRun();
-        const marked = withCancel(record!, run);
-        return marked === record ? undefined : formatJob(marked);
-      }, writer);
-      return runOf(firing!);
+      const target: CancelTarget = {
+        client,
+        cluster: this.#cluster,
+        name,
+        writer,
+        now: () => this.#now(),
+        command: (verb, change) => this.#change(client, verb, name, writer, change),
+      };
+      return await cancelFiring(target, meant);
     });
   }
 
@@ -247,8 +208,10 @@ export class Admin {
    */
   async pause(name: string): Promise<Caveat | undefined> {
     let caveat: Caveat | undefined;
-    await this.#give("pause", name, (control, { record }) => {
-      if (isRunning(record)) caveat = "running";
+    await this.#give("pause", name, async (control, { client, record }) => {
+      // A trigger leaves the commands only after its run has begun, so it is compared with a record that is read later.
+      const latest = control.trigger === undefined ? record : await readRecord(client, this.#cluster, name, OPERATOR);
+      caveat = pauseCaveat(statusFrom(name, latest, control));
       return withPause(control, this.#now(), passedBy(record, control));
     });
     return caveat;

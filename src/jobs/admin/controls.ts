@@ -72,7 +72,8 @@ export interface JobAdmin {
    * Ends the run in progress as a `timeLimit` does, but with an `AbortError` and no retry. It never ends a later run.
    * Between two attempts, it ends the firing or the `runOnce` at once. Once the call has resolved, no further attempt
    * follows, even if the run fails or is lost before its member learns of the command. The run can still succeed in
-   * that time. If the next attempt has begun first, the call rejects.
+   * that time. If the next attempt has begun first, the call rejects. It also withdraws a trigger whose run has not
+   * begun, so to restart a job, cancel first and then trigger.
    *
    * @param name The job's name.
    * @param run The run that is meant, such as `last` or `waiting` from `list()`. The call rejects if another has

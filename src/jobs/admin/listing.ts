@@ -33,12 +33,13 @@ export interface JobListing {
   log(): Promise<readonly LoggedCommand[]>;
 }
 
-/** As `readJobs`, through a given client. `wall` returns the time in ms since the Unix epoch. */
+/** As `readJobs`, through a given client. `wall` returns the time in ms since the Unix epoch, and `isDeclared` tells whether a member is known to declare a job. */
 export async function listJobs(
   store: StoreClient,
   cluster: string,
   wall: () => number,
   caller: Caller,
+  isDeclared: (name: string) => boolean = () => false,
 ): Promise<JobListing> {
   const snapshot = store.snapshot();
   const client = snapshot ?? store;
@@ -59,7 +60,7 @@ export async function listJobs(
     const firings = Firings.of(record.plan);
     if (firings === undefined) return { ...statusFrom(name, record, control, room), pattern, timezone };
     const starts = new Starts(firings, name, jitter);
-    return scheduleStatus(name, record, control, { starts, catchUp, since, room }, now);
+    return scheduleStatus(name, record, control, { starts, catchUp, since, room, isDeclared: isDeclared(name) }, now);
   };
   const jobs: JobStatus[] = [];
   for (let from = 0; from < names.length; from += LISTING_READS) {

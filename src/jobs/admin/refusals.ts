@@ -70,8 +70,8 @@ export function showsRun(record: JobRecord | undefined, run: RunInfo): boolean {
 }
 
 /** Returns the refusal to cancel a run that another has followed. */
-export function replacedRun(): AdminError {
-  return new AdminError("refused", "the job's latest run is another one");
+export function replacedRun(options?: { readonly mayBeStored: boolean }): AdminError {
+  return new AdminError("refused", "the job's latest run is another one", options);
 }
 
 /**

@@ -10,12 +10,13 @@ import { isSameRun, type JobRecord, type RunInfo } from "./record.ts";
 
 /**
  * Returns the record with `run` cancelled. It is unchanged unless the run is in progress or waits for another attempt.
+ * An operator who has found the run ended passes the time, in ms since the Unix epoch.
  */
-export function withCancel(record: JobRecord, run: RunInfo): JobRecord {
+export function withCancel(record: JobRecord, run: RunInfo, cancelledAt?: number): JobRecord {
   const last = lastFiring(record);
   if (last?.state === "running" && isSameRun(last.run, run)) return withFiring(record, asCancelled(last));
   const waiting = waitingIn(record).find((firing) => isSameRun(firing.run, run));
-  return waiting === undefined ? record : withEnded(record, asCancelled(waiting));
+  return waiting === undefined ? record : withEnded(record, asCancelled(waiting, cancelledAt));
 }
 
 /**

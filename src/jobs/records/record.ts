@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import { asLogLine } from "../../base/log/error_text.ts";
+import { asLogLine, contentsOf } from "../../base/log/error_text.ts";
 import { textBytes } from "../../core/message/size.ts";
 import {
   type Check,
@@ -20,7 +20,7 @@ import {
   parseStored,
   shaped,
 } from "./format.ts";
-import { messagesIn } from "../../base/error_code.ts";
+import { isError, messagesIn } from "../../base/error_code.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 
 const JOB_FIELD = "democracy-job";
@@ -61,6 +61,8 @@ export interface RunInfo {
   readonly error: string | null;
   /** Set if an operator has cancelled it, or the attempts that would have followed it. */
   readonly isCancelled?: true;
+  /** When an operator cancelled the further attempts, by that operator's clock. Set only if the run had ended by then. */
+  readonly cancelledAt?: number;
   /** Set if its firing was triggered by an operator. */
   readonly isTriggered?: true;
   /** When another member found it lost, by that member's clock. Set only if its runner has recorded no end. */
@@ -234,6 +236,7 @@ export const isRun: Check = shaped({
   outcome: (value) => OUTCOMES.includes(value),
   error: orNull(isText),
   isCancelled: optional(isTrue),
+  cancelledAt: optional(isTime),
   isTriggered: optional(isTrue),
   lostAt: optional(isTime),
 });
@@ -295,8 +298,9 @@ const READ_ERROR_LENGTH = 4096;
 /** As {@linkcode recordedError}, in at most this many bytes. */
 export function errorWithin(error: unknown, bytes: number): string {
   const { message = error } = Object(error);
-  const text = typeof message === "object" && message !== null ? "an object was thrown" : String(message);
-  const causes = messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES);
+  const hasMessage = typeof message !== "object" || message === null;
+  const text = hasMessage ? String(message) : contentsOf(isError(error) ? message : error);
+  const causes = hasMessage ? messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES) : [];
   const parts = [text, ...causes].map(withoutPasswords).filter((part) => part.trim() !== "").map((part) => {
     const line = asLogLine(part.slice(0, READ_ERROR_LENGTH));
     return { kept: [...line.slice(0, bytes)], isCut: part.length > READ_ERROR_LENGTH || line.length > bytes };

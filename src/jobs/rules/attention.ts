@@ -1,24 +1,30 @@
 /**
  * Which jobs need an operator's attention, and how a run's outcome is shown. The command and the web page share these
- * rules, so that they agree. The page's script bundles this module, so it must import nothing.
+ * rules, so that they agree. The page's script bundles this module, so it imports only what the page has anyway.
  *
  * @module
  */
+
+import { shortList } from "../../base/short_list.ts";
+
+/** The `failures` at which the alert `JobFailing` fires. */
+const ALERTING_FAILURES = 3;
 
 /** What the rules need of a `RunInfo`. */
 interface ShownRun {
   readonly outcome: string;
   readonly attempt: number;
   readonly isCancelled?: true;
+  readonly cancelledAt?: number;
 }
 
 /** What the rules need of a `JobStatus`. */
 interface JobHealth {
+  readonly pattern: string | null;
   readonly failures: number;
-  readonly last: ShownRun | null;
   readonly waiting?: ShownRun;
   readonly isPaused: boolean;
-  readonly latestEnding?: "failed" | "cancelled";
+  readonly isRerun?: true;
 }
 
 /** Whether the run is in progress, and is a second or later attempt. */
@@ -27,21 +33,27 @@ export function isRetry(run: ShownRun | null | undefined): boolean {
 }
 
 /**
- * Returns the outcome to display. A cancelled run has the outcome "failed" or "lost" in the API, but is displayed as
- * "cancelled".
+ * Returns the outcome to display. A run that was cancelled while in progress has the outcome "failed" or "lost" in the
+ * API, but is displayed as "cancelled". A run that had ended before the cancel keeps its outcome.
  */
-export function shownOutcome({ outcome, isCancelled }: ShownRun): string {
-  return isCancelled && (outcome === "failed" || outcome === "lost") ? "cancelled" : outcome;
+export function shownOutcome({ outcome, isCancelled, cancelledAt }: ShownRun): string {
+  const wasStopped = isCancelled && cancelledAt === undefined && (outcome === "failed" || outcome === "lost");
+  return wasStopped ? "cancelled" : outcome;
+}
+
+/** Returns the outcome to display, and adds that the further attempts were cancelled if they were. */
+export function shownEnding(run: ShownRun): string {
+  return `${shownOutcome(run)}${run.cancelledAt === undefined ? "" : ", then cancelled"}`;
 }
 
 /**
- * Whether the job has failed, and neither another attempt nor an operator's cancel or pause has followed. An attempt at
- * an older firing does not make up for the latest.
+ * Whether the job has failed, and its latest firing has not succeeded since. It holds whenever `JobFailing` would fire.
+ * A deploy may cut a healthy run off, so the repetition of a lost run counts only from that alert's threshold on. A
+ * pause silences the alert only for a schedule.
  */
-export function isFailing({ failures, last, isPaused, latestEnding }: JobHealth): boolean {
-  if (isPaused) return false;
-  if (latestEnding !== undefined) return latestEnding === "failed";
-  return failures > 0 && !isRetry(last) && !last?.isCancelled;
+export function isFailing({ pattern, failures, isPaused, isRerun }: JobHealth): boolean {
+  if (isPaused && pattern !== null) return false;
+  return failures >= (isRerun ? ALERTING_FAILURES : 1);
 }
 
 /**
@@ -61,8 +73,10 @@ export function owedFirings({ catchUp, undone = 0 }: { readonly catchUp?: "all";
 }
 
 /**
- * The advice for jobs that are overdue and not running. It is only a guess, because the store does not record whether
- * any member still declares a job.
+ * Returns the advice for `count` jobs that are overdue and unattended, of which `names` are the first few. It is only a
+ * guess, because the store does not record whether any member still declares a job.
  */
-export const UNDECLARED_HINT =
-  'An overdue job may no longer be declared by any member. If it is gone from the code, run "democracy jobs remove NAME".';
+export function unattendedHint(names: readonly string[], count: number): string {
+  return `No member seems to declare ${shortList(names, names.length, String, count)}. ` +
+    'If a job is gone from the code, run "democracy jobs remove NAME".';
+}

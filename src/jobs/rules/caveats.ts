@@ -7,7 +7,7 @@
 
 import type { JobStatus } from "../status.ts";
 
-/** Why a command does less than its name says, or does it later. */
+/** How a command does less or more than its name says, or why it does it later. */
 export type Caveat =
   /** The same command is stored already and has yet to be carried out, so this one adds no run. */
   | "already asked"
@@ -16,6 +16,10 @@ export type Caveat =
   /** A lost run is made up first. */
   | "lost run"
   | "paused"
+  /** A triggered run waits, and a pause does not hold it back. */
+  | "triggered"
+  /** A cancel has also withdrawn a trigger whose run had not begun. */
+  | "trigger withdrawn"
   /** There was nothing to end: no pause for a resume, and for a cancel only the wait for another attempt. */
   | "idle";
 
@@ -28,6 +32,12 @@ export function triggerCaveat(job: JobStatus): Caveat | undefined {
 export function retryCaveat(job: JobStatus, wasAsked: boolean): Caveat | undefined {
   if (job.isPaused) return "paused";
   return wasAsked ? "already asked" : delayOf(job);
+}
+
+/** Returns the caveat of a pause, if it has one. */
+export function pauseCaveat({ isTriggered, last }: JobStatus): Caveat | undefined {
+  if (isTriggered) return "triggered";
+  return last?.outcome === "running" ? "running" : undefined;
 }
 
 function delayOf({ last, waiting, isPaused }: JobStatus): Caveat | undefined {

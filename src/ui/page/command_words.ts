@@ -11,7 +11,7 @@ import type { FiringReport, RunReport } from "./overview.ts";
 /** What a button does. */
 export type Command =
   | { readonly action: "trigger" | "pause" | "resume"; readonly job: string }
-  | { readonly action: "cancel"; readonly job: string; readonly run: RunReport }
+  | { readonly action: "cancel"; readonly job: string; readonly run: RunReport; readonly isTriggered: boolean }
   | { readonly action: "retry"; readonly job: string; readonly firing: FiringReport };
 
 /** What has become of a command. */
@@ -38,20 +38,22 @@ export function questionOf(command: Command, mayHaveMissed: boolean): string | u
     case "retry":
       return `${warning}Retry the ${firingOf(command)}?`;
     case "cancel":
-      return warning + cancelQuestion(command.job, command.run);
+      return warning + cancelQuestion(command);
     default:
       return mayHaveMissed ? `${warning}Do you mean to ${command.action} ${command.job}?` : undefined;
   }
 }
 
-function cancelQuestion(name: string, { at, startedAt, outcome }: RunReport): string {
+function cancelQuestion({ job: name, run, isTriggered }: Extract<Command, { action: "cancel" }>): string {
+  const { at, startedAt, outcome } = run;
   const what = outcome === "running"
     ? `the run of ${name} that began ${dateOf(startedAt)}`
     : `the remaining attempts of ${name}${at === null ? "" : ` for ${dateOf(at)}`}`;
   const sequel = at === null
     ? "Its next call runs it again, unless it is paused."
-    : "That firing runs again only if you retry it.";
-  return `Cancel ${what}?\n\nIts work so far is not undone. ${sequel}`;
+    : "That firing runs again only if you retry it. Later ones still run, unless the job is paused.";
+  const withdrawal = isTriggered ? ", and withdraw the trigger that is waiting" : "";
+  return `Cancel ${what}${withdrawal}?\n\nIts work so far is not undone. ${sequel}`;
 }
 
 /** Returns the receipt of a command that is stored. */
@@ -68,10 +70,14 @@ export function receiptOf(command: Command, caveat: Caveat | undefined): string 
         ? `A retry of the ${firingOf(command)} is already waiting.`
         : delayed(`The ${firingOf(command)} will run again.`);
     case "pause":
+      if (caveat === "triggered") {
+        return `${job} is paused, but its triggered run still begins. Cancelling the current run withdraws it.`;
+      }
       return caveat === "running" ? `${job} is paused. Its run in progress goes on.` : `${job} is paused.`;
     case "resume":
       return caveat === "idle" ? `${job} was not paused.` : `${job} is resumed.`;
     case "cancel":
+      if (caveat === "trigger withdrawn") return `${job} is told to stop, and its trigger is withdrawn.`;
       return caveat === "idle" ? `${job} makes no further attempt.` : `${job} is told to stop its run.`;
   }
 }

@@ -67,12 +67,6 @@ export function rearrange(parent: Element, children: readonly Element[]): void {
   focused?.focus({ preventScroll: true });
 }
 
-/** Whether the top of an element is between the window's top and bottom. */
-export function isInWindow(element: Element): boolean {
-  const { top } = element.getBoundingClientRect();
-  return top >= 0 && top < innerHeight;
-}
-
 /**
  * Calls `work` when the button is pressed. The second click of a double click is ignored, and so is any press while
  * `work` runs. The button is marked with `aria-disabled` meanwhile, because `disabled` would take the focus away from

@@ -6,7 +6,7 @@
  */
 
 import { formatDuration } from "../../base/duration_text.ts";
-import { shownOutcome } from "../../jobs/rules/attention.ts";
+import { isRetry, shownEnding, shownOutcome } from "../../jobs/rules/attention.ts";
 import type { FiringReport, JobReport, JobState, RunReport } from "./overview.ts";
 
 const STATE_LABELS: Readonly<Record<JobState, string>> = {
@@ -17,6 +17,7 @@ const STATE_LABELS: Readonly<Record<JobState, string>> = {
   paused: "Paused",
   cancelled: "Cancelled",
   retrying: "Retrying",
+  "catching up": "Catching up",
   running: "Running",
   ok: "OK",
   waiting: "Waiting",
@@ -31,10 +32,12 @@ export function jobTextsOf(
   const { state, next, overdueSince, runs } = job;
   const date = state === "paused" ? null : overdueSince ?? next;
   return {
-    badge: state === "retrying" ? `${STATE_LABELS[state]}, attempt ${runs[0]?.attempt}` : STATE_LABELS[state],
+    badge: isRetry(runs[0]) && state !== "paused"
+      ? `${STATE_LABELS[state]}, attempt ${runs[0]?.attempt}`
+      : STATE_LABELS[state],
     next: firingOf(job, at),
     nextDate: date === null ? "" : dateOf(date),
-    trigger: job.isTriggered ? "Triggered, not yet begun" : "",
+    trigger: job.isTriggered && state !== "paused" ? "Triggered, not yet begun" : "",
     last: lastOf(runs[0], at),
     runner: runs[0] === undefined ? "" : `on ${runs[0].runner}`,
     pending: pendingOf(job).join("\n"),
@@ -42,26 +45,41 @@ export function jobTextsOf(
   };
 }
 
-/** Returns the error that explains why a job is failing, or "". */
-function troubleOf({ state, failures, latestEnding, runs }: JobReport): string {
+/** Returns the latest failed or lost run of the latest firing that has one, if the report has that run. */
+function latestFailureOf({ latestEnding, runs }: JobReport): RunReport | undefined {
   const failed = runs.filter((run) => ["failed", "lost"].includes(shownOutcome(run)));
+  if (latestEnding !== "failed") return failed[0];
+  return failed.filter(({ at }) => at! > runs[0]!.at!).sort((one, other) => other.at! - one.at!)[0];
+}
+
+/** Returns the error for which a job is failing, if it is known. */
+export function reasonOf(job: JobReport): string | undefined {
+  const failure = latestFailureOf(job);
+  return failure && errorOf(failure);
+}
+
+/** Returns the line that explains a job's `failures`, or "". */
+function troubleOf(job: JobReport): string {
+  const { failures, latestEnding, runs: [last] } = job;
+  if (failures === 0) return "";
+  const failure = latestFailureOf(job);
   // The row names the runner of the latest run, which may be another member than the one whose log has the error.
-  const explained = (run: RunReport): string =>
-    `${errorOf(run)}${run.runner === runs[0]?.runner ? "" : ` (on ${run.runner})`}`;
-  if (latestEnding === "failed") {
-    const [latest] = failed.filter(({ at }) => at! > runs[0]!.at!).sort((one, other) => other.at! - one.at!);
-    return `The latest firing has failed${latest === undefined ? "" : `: ${explained(latest)}`}`;
-  }
-  if (failures === 0 || state === "cancelled" || latestEnding === "cancelled" || failed[0] === undefined) return "";
-  return `${failures > 1 ? `${failures} failed attempts in a row: ` : ""}${explained(failed[0])}`;
+  const error = failure && `${errorOf(failure)}${failure.runner === last?.runner ? "" : ` (on ${failure.runner})`}`;
+  if (latestEnding === "failed") return `The latest firing has failed${error === undefined ? "" : `: ${error}`}`;
+  const count = `${failures} failed attempts in a row`;
+  if (error === undefined) return failures > 1 ? count : "An earlier attempt has failed";
+  if (failure === last) return failures > 1 ? `${count}: ${error}` : error;
+  return `${failures > 1 ? `${count}. ` : ""}Earlier attempt: ${error}`;
 }
 
 function pendingOf({ state, runs, isRunnerAbsent, isCancelling, waiting, givenUp = [] }: JobReport): string[] {
   const until = state === "paused" ? "waits until the job is resumed" : "has not yet begun";
+  const cancelledAt = runs[0]?.cancelledAt;
   const subject = typeof waiting?.at === "number" ? `The firing of ${dateOf(waiting.at)}` : "The job";
   return [
     ...(isRunnerAbsent ? [`Its runner ${runs[0]?.runner} is not reachable, so the run may be lost`] : []),
     ...(isCancelling ? ["Cancelling: the run has not yet ended"] : []),
+    ...(cancelledAt === undefined ? [] : [`Its remaining attempts were cancelled ${dateOf(cancelledAt)}`]),
     ...(waiting ? [`${subject} waits for attempt ${waiting.attempt + 1}`] : []),
     ...givenUp.filter(({ isRetried }) => isRetried).map(({ at }) => `The retry of ${dateOf(at)} ${until}`),
   ];
@@ -72,9 +90,9 @@ export function givenUpTextOf({ at, isTriggered, isRetried }: FiringReport): str
   return `${dateOf(at)}${isTriggered ? " · triggered" : ""}${isRetried ? " · retry pending" : ""}`;
 }
 
-function firingOf({ state, pattern, next, overdueSince }: JobReport, at: number): string {
+function firingOf({ state, pattern, next, overdueSince, isTriggered }: JobReport, at: number): string {
   if (pattern === null) return state === "paused" ? "Calls wait until resumed" : "";
-  if (state === "paused") return "No firing until resumed";
+  if (state === "paused") return isTriggered ? "Triggered, and runs despite the pause" : "No firing until resumed";
   if (overdueSince !== null) return `Due ${wholeSeconds(at - overdueSince)} ago`;
   if (next === null) return "No further firing";
   return next - at < 1000 ? "Next now" : `Next in ${wholeSeconds(next - at)}`;
@@ -101,7 +119,7 @@ export function lengthOf({ outcome, startedAt, duration }: RunReport, at: number
 /** Returns a run's start, outcome, duration, firing, runner and error. */
 export function runTextsOf(run: RunReport): readonly string[] {
   const { at, startedAt, attempt, duration, runner, isTriggered } = run;
-  const outcome = shownOutcome(run);
+  const outcome = shownEnding(run);
   const ending = attempt > 1 ? `${outcome}, attempt ${attempt}` : outcome;
   const firing = at === null ? "" : `${isTriggered ? "triggered" : "due"} ${dateOf(at)}`;
   return [dateOf(startedAt), ending, duration === null ? "" : formatDuration(duration), firing, runner, errorOf(run)];

@@ -35,7 +35,17 @@ export const ANSWER_HEADERS = { outcome: "x-democracy-outcome", caveat: "x-democ
 export const FAULTS = ["hung", "overdue", "failing"] as const;
 
 export type Fault = typeof FAULTS[number];
-export type JobState = Fault | "undone" | "paused" | "cancelled" | "retrying" | "running" | "ok" | "waiting" | "done";
+export type JobState =
+  | Fault
+  | "undone"
+  | "paused"
+  | "cancelled"
+  | "retrying"
+  | "catching up"
+  | "running"
+  | "ok"
+  | "waiting"
+  | "done";
 
 /** How many jobs the page lists at a time. The server reads the histories of only those jobs from the store. */
 export const JOBS_SHOWN = 20;
@@ -50,6 +60,7 @@ export interface RunReport {
   readonly outcome: string;
   readonly error: string | null;
   readonly isCancelled?: true;
+  readonly cancelledAt?: number;
   readonly isTriggered?: true;
   readonly lostAt?: number;
 }
@@ -89,6 +100,12 @@ export interface JobReport {
   readonly historyError: string | null;
 }
 
+/** How many jobs or elections have something in common, and the names of the first few. */
+export interface Names {
+  readonly count: number;
+  readonly names: readonly string[];
+}
+
 /** The state of all jobs, and the details of those that are shown. */
 export interface Overview {
   readonly cluster: string;
@@ -101,10 +118,15 @@ export interface Overview {
   readonly hasActions: boolean;
   readonly total: number;
   readonly paused: number;
-  /** For each fault that some job has: how many jobs have it, and the names of the first few. */
-  readonly faults: readonly { readonly fault: Fault; readonly count: number; readonly names: readonly string[] }[];
-  /** The undone firings of all jobs with `catchUp: "all"`, the number of those jobs, and the first few names. */
-  readonly undone: { readonly firings: number; readonly count: number; readonly names: readonly string[] };
+  /** The jobs with each fault that some job has. */
+  readonly faults: readonly (Names & { readonly fault: Fault })[];
+  /** The first of the failing jobs, whether or not it is among `jobs`. */
+  readonly firstFailing?: JobReport;
+  /** The overdue jobs that no member is known to declare. */
+  readonly unattended: Names;
+  readonly catchingUp: Names;
+  /** The jobs with `catchUp: "all"` that have undone firings, and the number of those firings. */
+  readonly undone: Names & { readonly firings: number };
   /**
    * The voters that the member which serves the page does not hear, each with its state. Empty if there is no member.
    */
@@ -115,11 +137,8 @@ export interface Overview {
   readonly hasWorkFailed?: true;
   /** Set if that member has been given no work to watch. It then cannot know whether the work of others fails. */
   readonly isBystander?: true;
-  /**
-   * Set if named elections or shards of that member have had no leader for longer than a failover takes: how many, and
-   * the names of the first few.
-   */
-  readonly vacant?: { readonly count: number; readonly names: readonly string[] };
+  /** Set if named elections or shards of that member have had no leader for longer than a failover takes. */
+  readonly vacant?: Names;
   /**
    * The addresses of the voters in the witness's record, if the server only reads the store. Null if it has a member.
    */

@@ -4,9 +4,10 @@
  * @module
  */
 
-import { UNDECLARED_HINT } from "../../jobs/rules/attention.ts";
+import { unattendedHint } from "../../jobs/rules/attention.ts";
 import { shortList } from "../../base/short_list.ts";
-import type { Fault, Overview } from "./overview.ts";
+import { reasonOf } from "./job_words.ts";
+import type { Fault, Names, Overview } from "./overview.ts";
 import type { Scene } from "./trace.ts";
 import { formatTime } from "./words.ts";
 
@@ -16,6 +17,8 @@ export interface Findings {
   readonly overview: Overview | undefined;
   /** Whether the server has stopped answering, in which case the other fields are out of date. */
   readonly isLost: boolean;
+  /** Whether the request for the jobs has gone unanswered for long, so that `overview` may be out of date. */
+  readonly isStalled?: boolean;
   /** The current members and leaders. Undefined if the stream is silent, or if the server only reads the store. */
   readonly scene?: Pick<Scene, "leaders" | "members">;
   /** For how long nobody has led, and why. */
@@ -39,17 +42,24 @@ interface Problem {
 }
 
 const FAULT_LABELS: Readonly<Record<Fault, string>> = {
-  hung: "Still running past the next firing",
+  hung: "Running for longer than the time between firings",
   overdue: "Due, and not begun",
-  failing: "The latest run or firing has failed",
+  failing: "Failed, and not succeeded since",
 };
+
+/** The most characters of a job's error at the top of the page. The job's row has the whole error. */
+const REASON_LENGTH = 100;
 
 function amount(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
+function are(count: number, noun: string): string {
+  return `${amount(count, noun)} ${count === 1 ? "is" : "are"}`;
+}
+
 /** Lists the first few of `count` jobs or elections. */
-function namesOf({ count, names }: { readonly count: number; readonly names: readonly string[] }): string {
+function namesOf({ count, names }: Names): string {
   return shortList(names, names.length, String, count);
 }
 
@@ -62,8 +72,18 @@ function clusterProblems({ scene, vacancy, isWitnessAway }: Findings): Problem[]
   return problems;
 }
 
-function overviewProblems({ error, faults, undone, absent, isWorkFailing }: Overview): Problem[] {
-  const are = (count: number, noun: string): string => `${amount(count, noun)} ${count === 1 ? "is" : "are"}`;
+/** Returns the line below those that name the jobs with a fault, if there is one. */
+function remarkOn(fault: Fault, { unattended, firstFailing }: Overview): string[] {
+  if (fault === "overdue" && unattended.count > 0) return [unattendedHint(unattended.names, unattended.count)];
+  const reason = [...(fault === "failing" && firstFailing && reasonOf(firstFailing)) || ""];
+  if (reason.length === 0) return [];
+  return [
+    `${firstFailing!.name}: ${reason.slice(0, REASON_LENGTH).join("")}${reason.length > REASON_LENGTH ? "…" : ""}`,
+  ];
+}
+
+function overviewProblems(overview: Overview): Problem[] {
+  const { error, faults, undone, absent, isWorkFailing } = overview;
   const problems: Problem[] = error === null ? [] : [{ brief: "the store cannot be read", detail: error }];
   if (absent.length > 0) {
     problems.push({ brief: `${are(absent.length, "voter")} away`, detail: `Not voting: ${absent.join(", ")}` });
@@ -73,10 +93,9 @@ function overviewProblems({ error, faults, undone, absent, isWorkFailing }: Over
     problems.push({ brief: "work keeps failing", detail });
   }
   for (const { fault, count, names } of faults) {
-    const hint = fault === "overdue" ? `\n${UNDECLARED_HINT}` : "";
     problems.push({
       brief: `${are(count, "job")} ${fault}`,
-      detail: `${FAULT_LABELS[fault]}: ${namesOf({ count, names })}${hint}`,
+      detail: [`${FAULT_LABELS[fault]}: ${namesOf({ count, names })}`, ...remarkOn(fault, overview)].join("\n"),
     });
   }
   if (undone.firings > 0) {
@@ -106,7 +125,7 @@ function memberVerdict(overview: Overview, scene: Findings["scene"]): Omit<Verdi
   return { tone: "plain", title: leader === undefined ? "Who leads is unknown" : `${leader} leads`, details };
 }
 
-function vacantLine(vacant: NonNullable<Overview["vacant"]>): string {
+function vacantLine(vacant: Names): string {
   return `Without a leader: ${namesOf(vacant)}`;
 }
 
@@ -127,7 +146,7 @@ function summaryOf({ scene, overview, isSilent }: Findings): string {
  * and reported no problem, and never merely because nothing is known.
  */
 export function verdictOf(findings: Findings): Verdict {
-  const { overview, isLost, isSilent } = findings;
+  const { overview, isLost, isSilent, isStalled } = findings;
   if (isLost) {
     const details = ["What follows may be out of date. If your login has expired, reload the page."];
     return { tone: "bad", title: "The server does not answer", details, summary: "" };
@@ -146,10 +165,21 @@ export function verdictOf(findings: Findings): Verdict {
     return { tone: "plain", title: "Who leads is unknown", details: [], summary: summary + jobs };
   }
   if (overview === undefined) return { tone: "plain", title: "Looking…", details: [], summary };
-  if (overview.voters === null) return { ...memberVerdict(overview, findings.scene), summary };
-  if (overview.total > 0) return { tone: "good", title: "All jobs are well", details: [], summary };
-  const details = overview.voters.length > 0
-    ? []
-    : ["Nor are any voters. Check the name of the cluster, and the store."];
-  return { tone: "plain", title: "No jobs are recorded", details, summary };
+  if (isStalled) {
+    const details = [`The jobs were well at ${formatTime(overview.now, "wall")}. The server has not answered since.`];
+    return { tone: "plain", title: "No news of the jobs", details, summary };
+  }
+  const verdict = overview.voters === null ? memberVerdict(overview, findings.scene) : storeVerdict(overview);
+  const { catchingUp } = overview;
+  if (verdict.tone !== "good" || catchingUp.count === 0) return { ...verdict, summary };
+  // The tone is neutral, because a job whose runs are too slow never catches up.
+  const details = [`Running, but behind schedule: ${namesOf(catchingUp)}`];
+  return { tone: "plain", title: `${are(catchingUp.count, "job")} catching up`, details, summary };
+}
+
+/** Returns the verdict of a server without a member that has found no problem. */
+function storeVerdict({ total, voters }: Overview): Omit<Verdict, "summary"> {
+  if (total > 0) return { tone: "good", title: "All jobs are well", details: [] };
+  const details = voters?.length ? [] : ["Nor are any voters. Check the name of the cluster, and the store."];
+  return { tone: "plain", title: "No jobs are recorded", details };
 }

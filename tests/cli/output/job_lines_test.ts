@@ -3,7 +3,6 @@ import { jobLines } from "../../../src/cli/output/job_lines.ts";
 import type { JobStatus } from "../../../src/jobs/status.ts";
 import { listen } from "../../../src/sidecar/mod.ts";
 import { sidecarJobOf } from "../../../src/sidecar/jobs.ts";
-import { UNDECLARED_HINT } from "../../../src/jobs/rules/attention.ts";
 import { runCli } from "../../../support/harness/command.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
@@ -15,7 +14,7 @@ const RUN = { at: AT, startedAt: AT + 7, duration: 1500, runner: "m1", attempt: 
 
 const JOBS: JobStatus[] = [
   { ...DAILY, name: "report", last: { ...RUN, outcome: "succeeded" } },
-  { ...DAILY, name: "late", overdueSince: AT, last: null },
+  { ...DAILY, name: "late", overdueSince: AT, overdueReason: "unattended", last: null },
   { ...ONCE, name: "m\n42", failures: 3, last: { ...RUN, attempt: 3, outcome: "failed", error: "no\njobs: 0\x1b[2J" } },
   { ...ONCE, name: "seed", last: { ...RUN, at: null, duration: null, outcome: "running" } },
 ];
@@ -28,7 +27,7 @@ const LINES = [
   "  m\\u000a42  failed on m1, started 2020-01-01T03:00:00Z, took 1.5 s, attempt 3; 3 failed attempts in a row; runs once",
   "             error: no\\u000ajobs: 0\\u001b[2J",
   "  seed       running on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
-  UNDECLARED_HINT,
+  'No member seems to declare late. If a job is gone from the code, run "democracy jobs remove NAME".',
 ];
 
 Deno.test("each job has a line, its name and error stay text, and no jobs give no lines", () => {
@@ -69,10 +68,18 @@ Deno.test("a trigger that waits is shown", () => {
   assertEquals(line.split("; ")[0], "  report  TRIGGERED");
 });
 
-Deno.test("a later attempt that runs is retrying, not failing", () => {
+Deno.test("a job is failing while its later attempt runs", () => {
   const last = { ...RUN, attempt: 2, duration: null, outcome: "running" } as const;
   assertEquals(jobLines([{ ...ONCE, name: "seed", failures: 1, last }], NOW), [
-    "jobs: 1, overdue: 0, failing: 0",
+    "jobs: 1, overdue: 0, failing: 1",
     "  seed  retrying, attempt 2 on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
+  ]);
+});
+
+Deno.test("a job that catches up is not overdue, and gets no advice", () => {
+  const job = { ...DAILY, name: "report", last: null, overdueSince: AT, overdueReason: "catching-up" } as const;
+  assertEquals(jobLines([job], NOW).map((line) => line.split("; ")[0]), [
+    "jobs: 1, overdue: 0, failing: 0, catching up: 1",
+    "  report  catching up, behind by 1 min 30 s",
   ]);
 });

@@ -1,7 +1,7 @@
 /** What an operator's commands write, and when they are refused. The test sets the job's record, and no member runs. */
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { jobAdmin } from "../../../src/jobs/admin/admin.ts";
+import { Admin, jobAdmin } from "../../../src/jobs/admin/admin.ts";
 import { StoreClient } from "../../../src/jobs/records/client.ts";
 import { CommandStore } from "../../../src/jobs/records/commands.ts";
 import { addName } from "../../../src/jobs/records/names.ts";
@@ -68,7 +68,10 @@ Deno.test("a cancel names the running run in the commands, and marks it in the r
 
 Deno.test("a cancel ends a waiting firing in the record, and a retry then finds it", async () => {
   const job = await jobWith(waiting(1000));
-  assertEquals(await job.cancel("report"), { ...runOf(1000, "failed"), isCancelled: true });
+  const before = Date.now();
+  const { cancelledAt, ...run } = await job.cancel("report");
+  assertEquals(run, { ...runOf(1000, "failed"), isCancelled: true });
+  assertEquals([cancelledAt >= before, job.record().last.cancelledAt], [true, cancelledAt]);
   assertEquals([(await job.control()).cancelled, job.record().givenUp], [undefined, [ended(1000, 1)]]);
   assertEquals(await job.retry("report"), { at: 1000, isTriggered: false, isRetried: true });
 });
@@ -99,6 +102,44 @@ Deno.test("a cancel that races with the end of its run succeeds, unless another 
   job.onCommand = () => job.set(running(2000));
   await assertRefused(job.cancel("report"), /another one/u);
   assertEquals(job.record().last, runOf(2000, "running"));
+});
+
+Deno.test("a cancel withdraws a trigger that waits, also when it is repeated, and no trigger that has begun", async () => {
+  for (const fields of [running(1000), waiting(1000), { last: { ...runOf(1000, "running"), isCancelled: true } }]) {
+    const job = await jobWith(fields);
+    if (fields.last.isCancelled) await job.cancel("report");
+    await job.trigger("report");
+    const { isTriggerWithdrawn } = await new Admin({ cluster: "shop", store: job.store }).cancel("report");
+    assertEquals([isTriggerWithdrawn, (await job.list())[0].isTriggered], [true, false]);
+    await job.trigger("report");
+    assertEquals((await job.list())[0].isTriggered, true, "a later trigger stays");
+  }
+  for (const state of [running, waiting]) {
+    const job = await jobWith({});
+    await job.trigger("report");
+    const { trigger } = await job.control();
+    job.set({ ...state(trigger), trigger });
+    assertEquals((await new Admin({ cluster: "shop", store: job.store }).cancel("report")).isTriggerWithdrawn, false);
+  }
+});
+
+Deno.test("a cancel that is refused after it has withdrawn a trigger does not claim to have had no effect", async () => {
+  for (const isTriggered of [true, false]) {
+    const job = await jobWith(running(1000));
+    if (isTriggered) await job.trigger("report");
+    job.onCommand = () => job.set(running(2000));
+    assertEquals((await assertRejects(() => job.cancel("report"), AdminError)).mayBeStored, isTriggered);
+  }
+});
+
+Deno.test("a cancel between attempts needs its command stored only if a trigger waits", async () => {
+  for (const isTriggered of [true, false]) {
+    const job = await jobWith(waiting(1000));
+    if (isTriggered) await job.trigger("report");
+    const { swap } = job.store;
+    job.store.swap = (key, ...rest) => key.endsWith("-commands") ? Promise.reject(new Error("no")) : swap(key, ...rest);
+    assertEquals(await job.cancel("report").then(() => false, (error) => error.mayBeStored), isTriggered);
+  }
 });
 
 Deno.test("a retry takes the latest firing or that of its time, and is stored once", async () => {
