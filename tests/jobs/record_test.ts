@@ -105,9 +105,18 @@ Deno.test("a thrown object is recorded and logged with its contents, and without
     [{ code: 42, reason: "quota" }, "{ code: 42, reason: 'quota' }"],
     [{ message: { en: "no" } }, "{ message: { en: 'no' } }"],
     [[{ db_password: "s3", author: "me" }], "[ { db_password: '***', author: 'me' } ]"],
-    [{ headers: { Authorization: "s3", "X-Api-Key": "s3" } }, "{ headers: { Authorization: '***', 'X-Api-Key': '***' } }"],
-    [{ url: "redis://a:s3@b", body: '{"password": "s\\"3"}' }, `{ url: 'redis://a:***@b', body: '{"password": "***"}' }`],
-    [{ headers: new Map([["cookie", "s3"]]), cause: new Error("no") }, "{ headers: '[object Map]', cause: 'Error: no' }"],
+    [
+      { headers: { Authorization: "s3", "X-Api-Key": "s3" } },
+      "{ headers: { Authorization: '***', 'X-Api-Key': '***' } }",
+    ],
+    [
+      { url: "redis://a:s3@b", body: '{"password": "s\\"3"}' },
+      `{ url: 'redis://a:***@b', body: '{"password": "***"}' }`,
+    ],
+    [
+      { headers: new Map([["cookie", "s3"]]), cause: new Error("no") },
+      "{ headers: '[object Map]', cause: 'Error: no' }",
+    ],
     [Object.defineProperty({}, "lazy", { enumerable: true, get: never }), "{ lazy: '[getter]' }"],
     [cyclic, `${"{ status: 500, self: ".repeat(4)}'…'${" }".repeat(4)}`],
   ];

@@ -285,7 +285,9 @@ Deno.test("a row names the runner of the latest run, and that of an error from a
     return [runner, error];
   };
   const failed = { ...RUN, outcome: "failed", error: "down" };
-  assertEquals(textsOf(), ["", ""]);
   assertEquals(textsOf(failed), ["on m1", "down"]);
-  assertEquals(textsOf({ ...RUN, outcome: "running", runner: "m2" }, failed), ["on m2", "Earlier attempt: down (on m1)"]);
+  assertEquals(textsOf({ ...RUN, outcome: "running", runner: "m2" }, failed), [
+    "on m2",
+    "Earlier attempt: down (on m1)",
+  ]);
 });

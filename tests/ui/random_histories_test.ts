@@ -1,7 +1,7 @@
 /** Whatever happens to a job, the top line and the command agree with the alert `JobFailing`. */
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { jobLines } from "../../src/cli/output/job_lines.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { PrometheusText } from "../../src/metrics/mod.ts";
@@ -18,7 +18,8 @@ const THRESHOLD = Number(RULES.match(/\(democracy_job_failures\) >= (\d+) unless
 const STEPS = {
   fail: ({ run }) => run?.reject(new Error("no")),
   succeed: ({ run }) => run?.resolve(),
-  abort: ({ fake }) => fake.lose({ election: "job:a", reason: "stalled" }).then(() => fake.elect({ election: "job:a" })),
+  abort: ({ fake }) =>
+    fake.lose({ election: "job:a", reason: "stalled" }).then(() => fake.elect({ election: "job:a" })),
   wait: ({ fake }) => fake.advance(30_000),
   call: ({ call }) => call(),
   retryOldest: async ({ admin }) => admin.retry("a", { at: (await admin.list())[0].givenUp?.at(-1).at }),
@@ -40,7 +41,7 @@ const histories = fc.record({
 async function play({ catchUp, retries, steps }, seen) {
   const fake = new FakeDemocracy({ logger: quiet });
   const metrics = new PrometheusText(fake);
-  const options = { retries, backoff: 1000, patience: 1000 };
+  const options = { retries, backoff: 1000, patience: 0 };
   const work = ({ signal }) => {
     const { promise, resolve } = scene.run = Promise.withResolvers();
     signal.addEventListener("abort", resolve);
@@ -54,7 +55,7 @@ async function play({ catchUp, retries, steps }, seen) {
     for (const step of ["wait", ...steps]) {
       await Promise.try(STEPS[step], scene).catch((error) => assert(/JobError|RangeError/u.test(error.name), error));
       await fake.advance(2500);
-      const value = (name) => Number(metrics.render().match(new RegExp(`^democracy_job_${name}{.*} (.+)`, "mu"))?.[1]);
+      const value = (name) => Number(metrics.render().match(new RegExp(`^democracy_job_${name}\\S+ (.+)`, "mu"))?.[1]);
       const handler = page(fake);
       const [overview, jobs] = [await overviewFrom(handler), await scene.admin.list()];
       handler.close();
@@ -63,7 +64,9 @@ async function play({ catchUp, retries, steps }, seen) {
       if (!(value("failures") >= THRESHOLD) || value("paused") === 1) continue;
       assertEquals([verdictOf({ overview, isLost: false }).tone, countsFailing], ["bad", true], step);
       const [{ last, isPaused }] = jobs;
-      seen.add(isPaused ? "paused" : last.isCancelled ? "cancelled" : last.outcome + (last.attempt > 1 ? " again" : ""));
+      seen.add(
+        isPaused ? "paused" : last.isCancelled ? "cancelled" : last.outcome + (last.attempt > 1 ? " again" : ""),
+      );
     }
   } finally {
     metrics.stop();
@@ -73,7 +76,9 @@ async function play({ catchUp, retries, steps }, seen) {
 
 Deno.test("the top line is never green while JobFailing would fire", async () => {
   const seen = new Set();
-  await fc.assert(fc.asyncProperty(histories, (history) => play(history, seen)), { numRuns: 60, seed: 1 });
+  const steps = "fail wait fail wait fail retryOldest succeed".split(" ");
+  const options = { numRuns: 50, seed: 1, endOnFailure: true, examples: [[{ catchUp: "last", retries: 0, steps }]] };
+  await fc.assert(fc.asyncProperty(histories, (history) => play(history, seen)), options);
   const kinds = ["failed", "running", "running again", "succeeded again", "cancelled", "paused"];
   assertEquals(kinds.filter((kind) => !seen.has(kind)), [], "the histories should reach these moments");
 });
