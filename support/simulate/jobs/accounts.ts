@@ -15,7 +15,10 @@ export function checkAccounts(scene: Scene, history: History): void {
   for (const firing of history.firings(scene.plan.period)) checkFiring(scene, history, records, firing);
   if (scene.isFlushed) return;
   const claimed = records.findLast(({ record }, place) => record!.trigger !== records[place - 1]?.record?.trigger);
-  const ignored = history.triggers.find((time) => time > (claimed?.time ?? -Infinity));
+  // A cancel withdraws a trigger that waits.
+  const cancels = history.cancels.filter(({ claim, answer }) => claim.job === "tick" && answer !== "refused");
+  const settledUntil = Math.max(claimed?.time ?? -Infinity, ...cancels.map(({ to }) => to));
+  const ignored = history.triggers.find((time) => time > settledUntil);
   if (ignored !== undefined) scene.fail("silence", `no run has followed the trigger of ${seconds(ignored)}`);
 }
 

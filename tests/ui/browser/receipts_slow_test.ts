@@ -120,13 +120,13 @@ browserTest("the top line and the log are true after a cancel, a crash and an ol
   const { page } = stage;
   const topLine = (text) => stage.shows(page.getByRole("heading", { name: text, exact: true }));
   const at = RUNNING.last.at;
-  stage.set("a", { ...RUNNING, plan: { pattern: "*/20 * * * * *", timezone: "UTC", since: at }, failures: 1 });
+  stage.set("a", { ...RUNNING, plan: { pattern: "*/20 * * * * *", timezone: "UTC", since: at } });
   await topLine("1 job is hung");
   stage.agrees = true;
   await stage.button("Cancel run: a").click();
   await stage.shows(page.getByText("a is told to stop its run."));
   const last = { ...FAILED.last, duration: Date.now() - at, isCancelled: true };
-  const cancelled = { givenUp: [[at, 1, at, 0, 1]], failures: 1 };
+  const cancelled = { givenUp: [[at, 1, at, 0, 1]] };
   stage.set("a", { ...cancelled, last, plan: { pattern: "*/20 * * * * *", timezone: "UTC", since: at } });
   await stage.shows(page.locator(".job[data-state=cancelled]"));
   await topLine("All jobs are well");

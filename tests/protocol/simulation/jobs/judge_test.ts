@@ -306,6 +306,12 @@ testAccount("no run follows a trigger", [EPOCH, undefined], (script, trigger) =>
   script.history.swaps[0].record.trigger = trigger;
 });
 
+testAccount("only a refused cancel follows a trigger", ["accepted", "refused"], (script, answer) => {
+  script.finish({ at: PERIOD });
+  script.history.triggers.push(0);
+  script.history.cancels.push({ claim: { job: "tick" }, from: 1, to: 2, answer });
+});
+
 testCheck("undone", "a claim is neither withdrawn nor made up", [true, false], (script, isWithdrawn) => {
   script.plan.catchUp = "last";
   script.write({ at: EPOCH + PERIOD, outcome: "running" });
