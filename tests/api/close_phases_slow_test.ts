@@ -113,7 +113,7 @@ function logs(verb) {
     const since = jobHostOf(member).clock.wall();
     await admin[verb]("failing");
     const { log } = await new Admin(member).list();
-    return (await log()).some((command) => command.verb === verb && command.at >= since);
+    return (await log()).some((command) => command.verb.startsWith(verb) && command.at >= since);
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { jobHostOf } from "../../src/jobs/job_host.ts";
+import { Admin } from "../../src/jobs/admin/admin.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
@@ -103,17 +104,19 @@ Deno.test("a cancel that arrives after its run has failed ends the retry that a 
       scene,
       (call, args) => call === "swap" ? scene.network.sleep(ms).then(() => scene.jobs.swap(...args)) : undefined,
     );
+  let cancelled;
   const work = async ({ attempt }) => {
     if (attempts.push(attempt) > 1) return;
     await jobAdmin(member).trigger("a");
-    // It is stored while the trigger's claim is on its way.
-    void jobAdmin({ cluster: "billing", store: slow(160) }).cancel("a");
+    // It is stored after the member has read the trigger, and marks the record only after the trigger's claim.
+    cancelled = new Admin({ cluster: "billing", store: slow(400) }).cancel("a");
     await scene.network.sleep(10);
     await refusal();
   };
   schedule(member, "a", "10 0 * * * *", work, { store: slow(100), retries: 1, backoff: 40 * SECOND });
   await scene.run(60 * SECOND);
   assertEquals([attempts, jobsOf(member)[0].givenUp.length], [[1, 1], 1]);
+  assertEquals((await cancelled).isTriggerWithdrawn, false);
 });
 
 Deno.test("work that ignores a cancel has its patience, and the next firing runs on another member", async () => {

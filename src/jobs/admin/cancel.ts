@@ -73,7 +73,7 @@ async function followCancelledWait({ client, cluster, name, now, command }: Canc
 /** Tells the runner to stop. Returns whether the command has withdrawn a trigger. */
 async function stopRun({ client, cluster, name, writer, now, command }: CancelTarget, run: RunInfo): Promise<boolean> {
   const cancelled = runIdOf(run);
-  let withdraws = false;
+  let withdrawn: number | undefined;
   await command("cancel", async (control) => {
     const isStored = control.cancelled === cancelled;
     if (isStored && control.trigger === undefined) return undefined;
@@ -85,7 +85,7 @@ async function stopRun({ client, cluster, name, writer, now, command }: CancelTa
     }
     const isPending = pendingTrigger(control, record) !== undefined;
     if (isStored && !isPending) return undefined;
-    withdraws ||= isPending;
+    if (isPending) withdrawn = control.trigger;
     return { ...control, cancelled, cancelledAt: now(), ...isPending && { trigger: undefined } };
   });
   // The cancel is marked in the record only after the command is stored. A slow operator's swap can lose against every
@@ -93,9 +93,11 @@ async function stopRun({ client, cluster, name, writer, now, command }: CancelTa
   const key = jobKey(cluster, name);
   await client.update(key, (text) => {
     const record = text === undefined ? undefined : parseJob(text, key);
-    if (!showsRun(record, run)) throw replacedRun({ mayBeStored: withdraws });
+    // The run may have ended by itself, and a member may have claimed the triggered run before it saw the command.
+    if (record?.trigger === withdrawn) withdrawn = undefined;
+    if (!showsRun(record, run)) throw replacedRun({ mayBeStored: withdrawn !== undefined });
     const marked = withCancel(record!, run);
     return marked === record ? undefined : formatJob(marked);
   }, writer);
-  return withdraws;
+  return withdrawn !== undefined;
 }

@@ -177,7 +177,10 @@ export class Operator {
         scene.line(member.name, `accepts to ${verb} ${what}`);
       } catch (error) {
         if (!(error instanceof AdminError)) scene.fail("throws", `${verb} rejects on ${member.name}: ${error}`);
-        else if (error.reason === "refused" || error.reason === "unknown") command.answer = "refused";
+        // A cancel that is refused late may have withdrawn a trigger all the same.
+        else if (["refused", "unknown"].includes(error.reason) && !(verb === "cancel" && error.mayBeStored)) {
+          command.answer = "refused";
+        }
         scene.line(member.name, `fails to ${verb} ${what}: ${error}`);
       }
     }
