@@ -39,6 +39,16 @@ Deno.test("a refused name is reported with --http-hosts", async () => {
   });
 });
 
+Deno.test("status from another machine names the cure, and cordon needs none", async () => {
+  await withSidecar({ hosts: [NAME], from: "10.0.0.8", resignToken: "sesame" }, async ({ address }) => {
+    const { code, text } = await ask("status", address);
+    assertEquals(code, 69);
+    assertStringIncludes(text, "only to loopback");
+    assertStringIncludes(text, `add "${NAME}" to its --http-hosts`);
+    assertEquals((await ask("uncordon", address)).code, 0);
+  });
+});
+
 Deno.test("an allowed name works, and the 403 for a missing token keeps its own reason", async () => {
   await withSidecar({ hosts: [NAME] }, async ({ address }) => {
     assertEquals((await ask("status", address)).code, 0);

@@ -19,7 +19,8 @@ Deno.test("a client is identified by its IPv4 address or IPv6 prefix", () => {
     ["fd00:1::7", "fd00:1:0:0"],
     ["fd00:1:2:3::", "fd00:1:2:3"],
     ["fe80::1%eth0", "fe80:0:0:0"],
-    ["::1", "0:0:0:0"],
+    ["::1", "::1"],
+    ["::6", "0:0:0:0"],
     [undefined, ""],
     ["nonsense", ""],
   ];

@@ -117,7 +117,7 @@ Deno.test(
     "an address without a host serves both IP families, and 0.0.0.0 only IPv4",
   ),
   async () => {
-    assertEquals(await clientsOf(":0"), ["127.0.0.1", "0:0:0:0"]);
+    assertEquals(await clientsOf(":0"), ["127.0.0.1", "::1"]);
     assertEquals(await clientsOf("0.0.0.0:0"), ["127.0.0.1", undefined]);
   },
 );

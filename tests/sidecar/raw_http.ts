@@ -14,14 +14,14 @@ export interface RawAnswer {
 }
 
 /** Sends these bytes to `host:port`, and reads until the server closes. */
-export async function exchange(address: string, request: string): Promise<RawAnswer> {
+export async function exchange(address: string, request: string, localAddress?: string): Promise<RawAnswer> {
   const [host, port] = [
     address.slice(0, address.lastIndexOf(":")),
     Number(address.slice(address.lastIndexOf(":") + 1)),
   ];
   const text = await new Promise<string>((resolve, reject) => {
     let received = "";
-    const socket = connect(port, host, () => socket.write(request));
+    const socket = connect({ port, host, localAddress }, () => socket.write(request));
     socket.setEncoding("utf8");
     socket.setTimeout(10_000, () => socket.destroy(new Error(`No answer to ${JSON.stringify(request)}`)));
     socket.on("data", (chunk) => received += chunk);

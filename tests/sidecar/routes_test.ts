@@ -12,7 +12,7 @@ const POST = { method: "POST", headers: { authorization: "Bearer sesame" } };
 function asking(sidecar, options = { resignToken: "sesame" }) {
   const app = createApp(sidecar, options);
   return async (path, init?) => {
-    const response = await app.fetch(new Request(`http://localhost${path}`, init), { client: "c" });
+    const response = await app.fetch(new Request(`http://localhost${path}`, init), { client: "::1" });
     const isJson = response.headers.get("content-type") === "application/json";
     return [response.status, await (isJson ? response.json() : response.text())];
   };
@@ -48,7 +48,7 @@ Deno.test("each route answers from its own source, and an unknown one with the l
   for (const name of ["members", "metrics"]) assertEquals(await ask(`/${name}`), [200, name]);
   assertEquals(await ask("/state"), [200, "held"]);
   assertEquals(await ask("/state", { headers: { [WATCHER_HEADER]: "1" } }), [200, { members: "members" }]);
-  assertEquals(await ask("/events", { headers: { "last-event-id": "5" } }), [200, "5c"]);
+  assertEquals(await ask("/events", { headers: { "last-event-id": "5" } }), [200, "5::1"]);
   assertEquals([(await ask("/sse"))[0], (await ask("/elections/a"))[0]], [503, 404]);
   assertEquals(await ask("/other"), [200, '{"name":"a"}']);
   assertEquals(polled, ["default", "a/b", "listed", "default"]);

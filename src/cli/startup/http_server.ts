@@ -32,7 +32,8 @@ export async function openHttpServer(http: string): Promise<HttpServer> {
   let served: InstanceType<typeof Sidecar> | undefined;
   return {
     end: () => served?.end(),
-    async serve({ democracy, cluster, timeout }, { resignToken, ui, httpHosts, elections }, waits): Promise<void> {
+    async serve({ democracy, cluster, timeout }, values, waits): Promise<void> {
+      const { resignToken, ui, httpHosts = [], elections } = values;
       const sidecar = served = new Sidecar({
         democracy,
         cluster,
@@ -44,7 +45,9 @@ export async function openHttpServer(http: string): Promise<HttpServer> {
       const page = ui === true ? (await import("./page_routes.ts")).pageRoutes(democracy) : undefined;
       if (page !== undefined) endings.push(page.stop);
       const app = createApp(sidecar, {
-        hosts: [address.host, ...httpHosts ?? []].filter((host) => !canonicalHost(host)),
+        hosts: [address.host, ...httpHosts].filter((host) => !canonicalHost(host)),
+        // The page shows all that `/state` does.
+        isShared: httpHosts.length > 0 || page !== undefined,
         ...(resignToken ? { resignToken } : {}),
         ...(page === undefined ? {} : { extend: page.mount }),
       });
