@@ -50,7 +50,10 @@ export const withDnt: Transform = async (config, folder) => {
     throw new Error("Cannot load dnt from JSR. A release needs it; any other build works without --dnt", { cause });
   });
   const { type, sideEffects, devDependencies } = manifestOf(config, undefined);
-  const checked = { ...rangesOf(config, [...DEPENDENCIES, "kubernetes-models"]), ...devDependencies };
+  const checked = {
+    ...rangesOf(config, [...DEPENDENCIES, "@opentelemetry/api", "kubernetes-models"]),
+    ...devDependencies,
+  };
   const packages = await installInlined(config, folder, checked);
   await dnt.build(dntOptions(config, folder));
   const code = `${folder}/esm`;

@@ -18,6 +18,7 @@ export interface TraceContext {
 interface Telemetry {
   readonly context?: { active(): TraceContext; with<Result>(context: TraceContext, act: () => Result): Result };
   readonly trace?: unknown;
+  readonly metrics?: { getMeter(name: string): object };
 }
 
 /** The key of a context's span. */

@@ -1,12 +1,14 @@
 /**
- * Reports a member's metrics to OpenTelemetry. This depends only on `@opentelemetry/api`, which does nothing until the
- * application sets up an SDK.
+ * Reports a member's metrics to OpenTelemetry. This loads no copy of `@opentelemetry/api`, because a copy ignores a
+ * provider that an older copy has registered. The public types do not name that package, so that users do not need it.
  *
  * @module
  */
 
-import { type Meter, type MeterProvider, metrics, type Observable, type ObservableCallback } from "@opentelemetry/api";
+import type { Meter, Observable, ObservableCallback } from "@opentelemetry/api";
 import type { Democracy } from "../api/democracy.ts";
+import { telemetry } from "../base/tracing.ts";
+import { memberOf } from "../host/door.ts";
 import {
   type Attributes,
   DURATIONS,
@@ -18,22 +20,17 @@ import {
 import { LeaderChanges } from "./leader_changes.ts";
 import { Levels } from "./levels.ts";
 
-/**
- * An alias that exists only for `deno doc`, which would otherwise take OpenTelemetry's `MeterProvider` for a private
- * type of this package.
- *
- * @ignore
- */
-type OpenTelemetryMeterProvider = MeterProvider;
+const NO_PROVIDER = "instrument() reports nothing, because OpenTelemetry has no global meter provider. Call it after " +
+  'the SDK has started, or pass "meterProvider"';
 
 /** Options for {@linkcode instrument}. */
 export interface InstrumentOptions {
   /**
-   * The `MeterProvider` of `@opentelemetry/api` to use.
+   * The OpenTelemetry `MeterProvider` to use.
    *
    * @default The global provider, which must already be registered
    */
-  readonly meterProvider?: OpenTelemetryMeterProvider;
+  readonly meterProvider?: { getMeter(name: string): object };
   /**
    * Attributes added to every data point, such as `{ "democracy.cluster": "jobs" }`.
    *
@@ -44,7 +41,8 @@ export interface InstrumentOptions {
 
 /**
  * Reports a member's metrics to OpenTelemetry: leader changes by reason, leadership, token, lease, members, heartbeat
- * round trips, timer lateness, datagrams, the witness and jobs. Call it after setting up the SDK.
+ * round trips, timer lateness, datagrams, the witness and jobs. Call it after setting up the SDK. Without a provider,
+ * it logs a warning and reports nothing.
  *
  * @param democracy The member to observe.
  * @param options The meter provider and common attributes.
@@ -63,8 +61,12 @@ export interface InstrumentOptions {
  * ```
  */
 export function instrument(democracy: Democracy, options: InstrumentOptions = {}): () => void {
-  const { meterProvider = metrics.getMeterProvider(), attributes = {} } = options;
-  const meter = meterProvider.getMeter("@polis/democracy");
+  const { meterProvider = telemetry().metrics, attributes = {} } = options;
+  if (meterProvider === undefined) {
+    memberOf(democracy)?.log("warn", "configuration", NO_PROVIDER);
+    return (): void => {};
+  }
+  const meter = meterProvider.getMeter("@polis/democracy") as Meter;
   const changes = new LeaderChanges(democracy);
   const source: Source = { democracy, changes: changes.counts };
   const reports = NUMBERS.map((metric) => report(meter, metric, source, attributes));

@@ -2,6 +2,8 @@ import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
 import { DataPointType, MeterProvider } from "@opentelemetry/sdk-metrics";
 import { DURATIONS, JOB_NUMBERS, NUMBERS, WITNESS_NUMBERS } from "../../src/metrics/catalogue.ts";
 import { instrument } from "../../src/metrics/instrument.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { logged } from "../../support/harness/logged.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { Collector } from "./collector.ts";
 import { withLoner } from "./loner.ts";
@@ -53,10 +55,26 @@ Deno.test("OpenTelemetry's SDK collects every metric, histograms with exact coun
   });
 });
 
-Deno.test("without an SDK it does nothing, and can be stopped", async () => {
-  await withLoner((member) => {
-    const stop = instrument(member);
-    stop();
-    return Promise.resolve();
-  });
+Deno.test("it reports to a provider that an older copy of the API has registered", async () => {
+  const reader = new Collector();
+  const key = Symbol.for("opentelemetry.js.api.1");
+  globalThis[key] = { version: "1.3.0", metrics: new MeterProvider({ readers: [reader] }) };
+  try {
+    await withLoner(async (member) => {
+      const stop = instrument(member);
+      assert((await reader.read()).has("democracy.leading"));
+      stop();
+    });
+  } finally {
+    delete globalThis[key];
+  }
+});
+
+Deno.test("without a provider it warns, and can be stopped", async () => {
+  const { logger, warnings } = logged();
+  await using member = new FakeDemocracy({ logger });
+  instrument(member, { meterProvider: new MeterProvider() })();
+  assertEquals(warnings, []);
+  instrument(member)();
+  assertEquals(warnings.map((text) => text.includes("after the SDK has started")), [true]);
 });

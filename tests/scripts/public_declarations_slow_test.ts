@@ -75,7 +75,6 @@ Deno.test("the library's public declarations are complete without its internals 
   const errors = ts.getPreEmitDiagnostics(program).map(({ file, messageText }) =>
     `${file.fileName}: ${ts.flattenDiagnosticMessageText(messageText, " ")}`
   );
-  // That optional peer is not installed here.
-  assertEquals(errors.filter((text) => !text.includes("Cannot find module '@opentelemetry/api'")), []);
+  assertEquals(errors, []);
   assertEquals(globSync("src/{host/{local_member,loop_client,http/*},wire/wire}.d.ts", { cwd: types }), []);
 });

@@ -293,7 +293,7 @@ setInterval(() => appendFileSync(${JSON.stringify(log)}, process.env.DEMOCRACY_T
   }
 });
 
-test("metrics are rendered, and instruments do nothing without an SDK", async () => {
+test("metrics are rendered, and instrument needs no package of OpenTelemetry", async () => {
   const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], ...STEADY });
   const text = new PrometheusText(democracy);
   const stop = instrument(democracy);

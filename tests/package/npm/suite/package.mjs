@@ -123,7 +123,7 @@ describe("package", () => {
 
   it("names the Nodes it runs on, and npm packages only as its dependencies", () => {
     assert.equal(manifest.engines.node, ">=26");
-    const programs = ["@opentelemetry/api", "croner", "yaml"];
+    const programs = ["croner", "yaml"];
     assert.deepEqual(Object.keys(manifest.dependencies).sort(), programs);
     const peers = {
       "kubernetes-models": "^4.5 || ^5",
