@@ -196,7 +196,7 @@ Deno.test("children get no copy of the command line with any secret of any store
 });
 
 Deno.test("a missing driver is named, and a broken one is not taken for missing", async () => {
-  const absent = (name) => Promise.reject(new Error(`Cannot find package '${name}'`));
+  const absent = (name) => Promise.reject(Object.assign(new Error(name), { code: "ERR_MODULE_NOT_FOUND" }));
   const { message } = await assertRejects(() => commandDriver("redis", absent), UsageError, '"ioredis" or "redis"');
   assertStringIncludes(message, "deno add npm:ioredis");
   await assertRejects(

@@ -72,7 +72,7 @@ Deno.test("URLs: the witness has the defaults of its store, and does not show it
 });
 
 Deno.test("URLs: a missing driver fails a member's start and every call, by name", async () => {
-  const absent = (name: string): Promise<never> => Promise.reject(new Error(`Cannot find package '${name}'`));
+  const absent = (name: string) => Promise.reject(Object.assign(new Error(name), { code: "ERR_MODULE_NOT_FOUND" }));
   const witness = new StoreConnection(storeUrlIn("postgres://db", ""), () => loadDriver("postgres", absent));
   await assertRejects(() => join(witness), WitnessError, '"deno add npm:pg", at the root');
   await assertRejects(() => witness.read("k", NEVER), WitnessError, '"pg" or "postgres"');

@@ -184,6 +184,22 @@ describe("bundlers", () => {
     ]);
   });
 
+  it("a single executable that lacks its store's driver advises to pass it", {
+    ...TIMEOUT,
+    skip: "Bun" in globalThis && "only Node builds one",
+  }, async () => {
+    const folder = await output();
+    const contents = `import { postgres } from "@polis/democracy/witness";
+      postgres("postgres://127.0.0.1:1/app", { proofs: false }).read("k", new AbortController().signal)
+        .catch((error) => console.log(error.message));`;
+    const [main, app, config] = ["app.cjs", "app.exe", "sea.json"].map((name) => join(folder, name));
+    const stdin = { contents, resolveDir: here };
+    await require("esbuild").build({ stdin, outfile: main, bundle: true, platform: "node", logLevel: "error" });
+    await writeFile(config, JSON.stringify({ main, output: app }));
+    await run(process.execPath, ["--build-sea", config], folder);
+    assert.match((await run(app, [], folder)).stdout, /single executable, .*postgres\(url, \{ driver \}\)/u);
+  });
+
   it("deno compile", { ...TIMEOUT, skip: DENO === undefined && "there is no Deno" }, async (test) => {
     const folder = await output();
     const app = join(folder, "app");
