@@ -116,7 +116,36 @@ Deno.test("a cancel that arrives after its run has failed ends the retry that a 
   schedule(member, "a", "10 0 * * * *", work, { store: slow(100), retries: 1, backoff: 40 * SECOND });
   await scene.run(60 * SECOND);
   assertEquals([attempts, jobsOf(member)[0].givenUp.length], [[1, 1], 1]);
-  assertEquals((await cancelled).isTriggerWithdrawn, false);
+  assertEquals((await cancelled).trigger, "begun");
+});
+
+Deno.test("a triggered run begins exactly if a cancel has not reported it withdrawn, however the two race", async () => {
+  const fates = new Set();
+  for (const delay of [20, 60, 120, 180, 240, 400]) {
+    await using scene = await cluster(1, { interval: 300 });
+    const member = scene.leader();
+    const slow = (ms, isSlow) =>
+      through(
+        scene,
+        (call, args) =>
+          call === "swap" && isSlow(args) ? scene.network.sleep(ms).then(() => scene.jobs.swap(...args)) : undefined,
+      );
+    const operator = new Admin({ cluster: "billing", store: slow(delay, ([key]) => key.endsWith("-commands")) });
+    let cancelled;
+    let runs = 0;
+    const work = async () => {
+      if (++runs > 1) return;
+      await jobAdmin(member).trigger("a");
+      cancelled = operator.cancel("a").then(({ trigger }) => trigger, () => "begun");
+      await scene.network.sleep(10);
+    };
+    const isTriggeredClaim = ([key, , next]) => key.endsWith("/a") && next.includes('"trigger"');
+    schedule(member, "a", "10 0 * * * *", work, { store: slow(200, isTriggeredClaim) });
+    await scene.run(60 * SECOND);
+    fates.add(await cancelled);
+    assertEquals(runs, await cancelled === "withdrawn" ? 1 : 2, `with ${delay} ms`);
+  }
+  assertEquals(fates, new Set(["withdrawn", "begun"]));
 });
 
 Deno.test("work that ignores a cancel has its patience, and the next firing runs on another member", async () => {

@@ -12,6 +12,7 @@ const timeOf = (text) => Date.parse(`2030-01-01T${text}Z`);
 const runOf = (at, start, fields) => ({
   last: { at: timeOf(at), startedAt: timeOf(start), attempt: 1, duration: null, outcome: "running", ...fields },
 });
+const triggered = (time) => ({ ...runOf(time, time), trigger: timeOf(time) });
 const ended = (at, start) => runOf(at, start, { outcome: "succeeded", duration: 1000 });
 
 /** Each row has the pattern, the record, the last time at which the first reason holds, and the reasons. */
@@ -19,14 +20,16 @@ const ROWS = {
   "a run that began on time": ["* * * * *", runOf("09:00", "09:00"), "09:01:10", "catching-up", "hung"],
   "a late run": ["* * * * *", runOf("09:00", "09:10:59.500"), "09:12:09.500", "catching-up", "hung"],
   "a late run of an interval": ["@every 1m", runOf("09:00", "09:10:59"), "09:12:09", "catching-up", "hung"],
-  "a trigger just before a firing": ["* * * * *", runOf("09:00:59", "09:00:59"), "09:02:09", "catching-up", "hung"],
+  "a trigger just before a firing": ["* * * * *", triggered("09:00:59"), "09:02:09", undefined, "hung"],
+  "a trigger before the day's first firing": ["*/5 9-17 * * *", triggered("08:58"), "09:03:10", undefined, "hung"],
+  "a trigger within a backlog": ["* * * * *", triggered("09:10"), "09:11:10", "catching-up", "hung", true],
   "a late run in the night": ["* 9 * * *", runOf("09:00", "22:00"), "22:01:10", "catching-up", "hung"],
   "the firing before a long gap": ["* 1,9 * * *", runOf("01:59", "09:05"), "09:06:10", "catching-up", "hung"],
-  "a run that has overrun and ended": ["0 * * * *", ended("09:00", "10:30"), "11:00:10", undefined, "unattended"],
+  "a run that has overrun and ended": ["0 * * * *", ended("09:00", "10:30"), "11:05", undefined, "unattended"],
   "a skip that was logged": [
     "0 * * * *",
     { ...ended("01:00", "01:00"), reported: timeOf("10:00") },
-    "11:00:10",
+    "11:05",
     undefined,
     "unattended",
   ],
@@ -36,7 +39,7 @@ const ROWS = {
 for (const [name, [pattern, record, until, first, second, needsEachFiring = false]] of Object.entries(ROWS)) {
   Deno.test(`${name} is ${first ?? "plainly overdue"}, and then ${second ?? "plainly overdue"}`, () => {
     const job = { starts: new Starts(new Firings(pattern, "UTC"), "a", 0), needsEachFiring, isDeclared: false };
-    const reasonAt = (now) => overdueReason({ plan: {}, ...record }, job, now);
+    const reasonAt = (now) => overdueReason({ plan: {}, ...record }, { ...job, overdueSince: timeOf("09:01") }, now);
     assertEquals([reasonAt(timeOf(until)), reasonAt(timeOf(until) + 1)], [first, second]);
   });
 }
@@ -53,7 +56,7 @@ Deno.test("an overdue job is unattended only once neither the listing member nor
   const job = schedule(worker, "a", "* * * * *", () => {}, { store });
   await network.advance(90_000);
   isReadOnly = true;
-  await network.advance(300_000);
+  await network.advance(600_000);
   const reasons = async () => {
     const lists = Promise.all([worker, web].map((member) => jobAdmin(member).list()));
     await network.advance(1000);

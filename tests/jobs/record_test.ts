@@ -7,6 +7,7 @@ import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { lastFiring, withFiring } from "../../src/jobs/records/firing.ts";
 import { formatNames, parseNames } from "../../src/jobs/records/names.ts";
 import { formatJob, parseJob, recordedError } from "../../src/jobs/records/record.ts";
+import { Buffer } from "node:buffer";
 import { plainError } from "../../src/base/log/error_text.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { collecting } from "../../support/harness/logged.ts";
@@ -99,26 +100,31 @@ Deno.test("whatever is thrown is recorded as a short, printable text", () => {
 });
 
 Deno.test("a thrown object is recorded and logged with its contents, and without its passwords", () => {
-  const cyclic = { status: 500 };
-  cyclic.self = cyclic;
+  class Quota {
+    left = 0;
+  }
+  const unprintable = Object.defineProperty({}, Symbol.toStringTag, { get: () => assert(false) });
   const rows = [
     [{ code: 42, reason: "quota" }, "{ code: 42, reason: 'quota' }"],
     [{ message: { en: "no" } }, "{ message: { en: 'no' } }"],
-    [[{ db_password: "s3", author: "me" }], "[ { db_password: '***', author: 'me' } ]"],
+    [new Quota(), "Quota { left: 0 }"],
     [
-      { headers: { Authorization: "s3", "X-Api-Key": "s3" } },
-      "{ headers: { Authorization: '***', 'X-Api-Key': '***' } }",
+      { inputTokens: 9, bypass: 1, hasSecret: true, author: "me" },
+      "{ inputTokens: 9, bypass: 1, hasSecret: true, author: 'me' }",
     ],
+    [{ db_password: "s'3", pass: 3, status: 500 }, `{ db_password: "***", pass: ***, status: 500 }`],
+    [{ Authorization: "s3", "X-Api-Key": "s3" }, "{ Authorization: '***', 'X-Api-Key': '***' }"],
+    [{ url: "redis://a:s3@b/?access_token=s3&db=1" }, "{ url: 'redis://a:***@b/?access_token=***&db=1' }"],
+    [{ body: JSON.stringify({ client_secret: 's"3', n: 1 }) }, `{ body: '{"client_secret":"***","n":1}' }`],
+    [{ head: "Cookie: a=s3; b=s3\r\nHost: b" }, "{ head: 'Cookie: ***\\r\\nHost: b' }"],
+    [new Map([["cookie", "s3"]]), "Map(1) { 'cookie' => '***' }"],
     [
-      { url: "redis://a:s3@b", body: '{"password": "s\\"3"}' },
-      `{ url: 'redis://a:***@b', body: '{"password": "***"}' }`,
+      [["authorization", "s3"], { name: "DB_PASSWORD", value: "s3" }],
+      "[ [ 'authorization', '***' ], { name: 'DB_PASSWORD', value: '***' } ]",
     ],
-    [
-      { headers: new Map([["cookie", "s3"]]), cause: new Error("no") },
-      "{ headers: '[object Map]', cause: 'Error: no' }",
-    ],
-    [Object.defineProperty({}, "lazy", { enumerable: true, get: never }), "{ lazy: '[getter]' }"],
-    [cyclic, `${"{ status: 500, self: ".repeat(4)}'…'${" }".repeat(4)}`],
+    [{ status: 500, credentials: { user: "s3", id: { x: "s3" } } }, "{ status: 500, credentials: ***"],
+    [{ secret: Buffer.from("s3") }, "{ secret: ***"],
+    [{ unprintable }, "an object that cannot be printed"],
   ];
   for (const [thrown, text] of rows) assertEquals([recordedError(thrown), plainError(thrown).message], [text, text]);
 });

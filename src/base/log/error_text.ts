@@ -4,10 +4,10 @@
  * @module
  */
 
-import { inspect, types } from "node:util";
+import { inspect } from "node:util";
 import { codeOf, isError, messagesIn } from "../error_code.ts";
 import { escapeUnprintable, isPrintable } from "../printable.ts";
-import { namesSecret, withoutPasswords } from "../passwords.ts";
+import { withoutPasswords, withoutSecrets } from "../passwords.ts";
 
 /** A line break or a tab, with the blank lines and the indentation after it. */
 const BREAK = /[\t\r\n][\t\r\n ]*/u;
@@ -28,9 +28,6 @@ export function inWords(message: string, details: readonly unknown[]): string {
   );
 }
 
-/** How many levels of a value that is no error are shown below the first, and how many fields or items of each. */
-const CONTENTS = { depth: 3, fields: 16 } as const;
-
 /** Maximum depth of a logged cause chain. */
 const MAX_CAUSES = 4;
 
@@ -44,31 +41,17 @@ function chainOf(failure: unknown): unknown[] {
   return chain;
 }
 
-/** Formats a value that is no error as one line, without the passwords in it. */
-export function contentsOf(value: unknown): string {
-  return inspect(withoutSecrets(value, CONTENTS.depth), { depth: Infinity, breakLength: Infinity, compact: true });
-}
+/** The most characters of a printed value that are searched for secrets, and shown. */
+const MAX_CONTENTS = 16_384;
 
-/** Returns a copy for `inspect`. It calls no getter, and copies no more than is shown. */
-function withoutSecrets(value: unknown, depth: number): unknown {
-  if (typeof value === "string") return withoutPasswords(value);
-  if (typeof value !== "object" || value === null || types.isDate(value)) return value;
-  if (isError(value)) return withoutPasswords(titleOf(value));
-  if (depth < 0) return "…";
-  const copyOf = (each: unknown): unknown => withoutSecrets(each, depth - 1);
-  if (Array.isArray(value)) {
-    return [...value.slice(0, CONTENTS.fields).map(copyOf), ...value.length > CONTENTS.fields ? ["…"] : []];
+/** Formats a value that is no error, without the secrets in it. It never throws. */
+export function contentsOf(value: unknown): string {
+  try {
+    const printed = inspect(value, { depth: 4, breakLength: Infinity, compact: true });
+    return withoutSecrets(printed.slice(0, MAX_CONTENTS)) + (printed.length > MAX_CONTENTS ? "…" : "");
+  } catch {
+    return "an object that cannot be printed";
   }
-  // Such an object, as a Map or a Response, keeps its contents where the names of secrets cannot be seen.
-  const tag = Object.prototype.toString.call(value);
-  if (tag !== "[object Object]") return tag;
-  const names = Object.keys(value);
-  const fields = names.slice(0, CONTENTS.fields).map((name) => {
-    const field = Object.getOwnPropertyDescriptor(value, name)!;
-    return [name, namesSecret(name) ? "***" : "value" in field ? copyOf(field.value) : "[getter]"];
-  });
-  if (names.length > fields.length) fields.push(["…", `${names.length - fields.length} more`]);
-  return Object.fromEntries(fields);
 }
 
 function wordsOf(detail: unknown): string {

@@ -11,7 +11,7 @@ import { withCancel } from "../records/cancel.ts";
 import type { Caller, StoreClient } from "../records/client.ts";
 import { type ControlChange, pendingTrigger, runIdOf } from "../records/commands.ts";
 import { asCancelled, type Firing, runOf } from "../records/firing.ts";
-import { formatJob, isSameRun, jobKey, parseJob, type RunInfo } from "../records/record.ts";
+import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, parseJob, type RunInfo } from "../records/record.ts";
 import { readRecord } from "./listing.ts";
 import { OPERATOR } from "./operation.ts";
 import { firingToCancel, replacedRun, showsRun } from "./refusals.ts";
@@ -31,7 +31,8 @@ export interface CancelTarget {
 /** What a cancel has done. */
 export interface Cancellation {
   readonly run: RunInfo;
-  readonly isTriggerWithdrawn: boolean;
+  /** What has become of a trigger that was waiting. A member may have begun its run before it saw the cancel. */
+  readonly trigger?: "withdrawn" | "begun";
 }
 
 /** Cancels the run in progress, or else the further attempts of a firing that waits. */
@@ -39,41 +40,41 @@ export async function cancelFiring(
   target: CancelTarget,
   meant: { readonly startedAt: number } | undefined,
 ): Promise<Cancellation> {
-  const key = jobKey(target.cluster, target.name);
   const cancelledAt = target.now();
   let firing: Firing | undefined;
   // The next attempt may begin before any member reads a command, so a firing that waits is ended in its record.
-  await target.client.update(key, (text) => {
-    const record = text === undefined ? undefined : parseJob(text, key);
+  await changeRecord(target, (record) => {
     firing = firingToCancel(record, meant, firing);
-    return firing.state === "waiting" ? formatJob(withCancel(record!, firing.run, cancelledAt)) : undefined;
-  }, target.writer);
-  return firing!.run.outcome === "running"
-    ? { run: runOf(firing!), isTriggerWithdrawn: await stopRun(target, firing!.run) }
-    : { run: runOf(asCancelled(firing!, cancelledAt)), isTriggerWithdrawn: await followCancelledWait(target) };
+    return firing.state === "waiting" ? withCancel(record!, firing.run, cancelledAt) : record;
+  });
+  const isInProgress = firing!.run.outcome === "running";
+  const run = runOf(isInProgress ? firing! : asCancelled(firing!, cancelledAt));
+  const trigger = isInProgress ? await stopRun(target, firing!.run) : await followCancelledWait(target);
+  return { run, trigger: trigger === undefined ? undefined : await settleWithdrawal(target, trigger) };
 }
 
-/** Stores the command for a firing that its record shows as cancelled. Returns whether it has withdrawn a trigger. */
-async function followCancelledWait({ client, cluster, name, now, command }: CancelTarget): Promise<boolean> {
+/** Stores the command for a firing that its record shows as cancelled. Returns the trigger that it has removed. */
+async function followCancelledWait({ client, cluster, name, now, command }: CancelTarget): Promise<number | undefined> {
   let hasTrigger = false;
-  let withdraws = false;
+  let removed: number | undefined;
   await command("cancel attempts", async (control) => {
     hasTrigger ||= control.trigger !== undefined;
     const isPending = control.trigger !== undefined &&
       pendingTrigger(control, await readRecord(client, cluster, name, OPERATOR)) !== undefined;
-    withdraws ||= isPending;
+    if (isPending) removed = control.trigger;
     return { ...control, cancelledAt: now(), ...isPending && { trigger: undefined } };
   }).catch((error) => {
     // Without a trigger, the command only logs and dates the cancel, and makes the members read the record sooner.
     if (hasTrigger) throw error;
   });
-  return withdraws;
+  return removed;
 }
 
-/** Tells the runner to stop. Returns whether the command has withdrawn a trigger. */
-async function stopRun({ client, cluster, name, writer, now, command }: CancelTarget, run: RunInfo): Promise<boolean> {
+/** Tells the runner to stop. Returns the trigger that the command has removed. */
+async function stopRun(target: CancelTarget, run: RunInfo): Promise<number | undefined> {
+  const { client, cluster, name, now, command } = target;
   const cancelled = runIdOf(run);
-  let withdrawn: number | undefined;
+  let removed: number | undefined;
   await command("cancel", async (control) => {
     const isStored = control.cancelled === cancelled;
     if (isStored && control.trigger === undefined) return undefined;
@@ -85,19 +86,42 @@ async function stopRun({ client, cluster, name, writer, now, command }: CancelTa
     }
     const isPending = pendingTrigger(control, record) !== undefined;
     if (isStored && !isPending) return undefined;
-    if (isPending) withdrawn = control.trigger;
+    if (isPending) removed = control.trigger;
     return { ...control, cancelled, cancelledAt: now(), ...isPending && { trigger: undefined } };
   });
   // The cancel is marked in the record only after the command is stored. A slow operator's swap can lose against every
   // renewal of the run's lease, but a runner that has read the command writes the mark itself.
+  await changeRecord(target, (record) => {
+    if (showsRun(record, run)) return withCancel(record!, run);
+    throw replacedRun({ mayBeStored: removed !== undefined && removed !== record?.trigger });
+  });
+  return removed;
+}
+
+/**
+ * Finds out whether the run of a removed trigger has begun, and sees to it that it cannot begin later. A member that has
+ * read the trigger may be about to claim it. Any new text of the record makes that claim fail, and the member then reads
+ * the commands again. While a run is in progress, its outcome will be such a text.
+ */
+async function settleWithdrawal(target: CancelTarget, trigger: number): Promise<Cancellation["trigger"]> {
+  let hasBegun = false;
+  await changeRecord(target, (record) => {
+    hasBegun = record?.trigger === trigger;
+    const isSettled = hasBegun || record === undefined || isRunning(record) || record.renewals === trigger;
+    return isSettled ? record : { ...record, renewals: trigger };
+  });
+  return hasBegun ? "begun" : "withdrawn";
+}
+
+/** Stores what `change` returns, unless that is its argument. It is called again after each conflicting write. */
+async function changeRecord(
+  { client, cluster, name, writer }: CancelTarget,
+  change: (record: JobRecord | undefined) => JobRecord | undefined,
+): Promise<void> {
   const key = jobKey(cluster, name);
   await client.update(key, (text) => {
     const record = text === undefined ? undefined : parseJob(text, key);
-    // The run may have ended by itself, and a member may have claimed the triggered run before it saw the command.
-    if (record?.trigger === withdrawn) withdrawn = undefined;
-    if (!showsRun(record, run)) throw replacedRun({ mayBeStored: withdrawn !== undefined });
-    const marked = withCancel(record!, run);
-    return marked === record ? undefined : formatJob(marked);
+    const changed = change(record);
+    return changed === record ? undefined : formatJob(changed!);
   }, writer);
-  return withdrawn !== undefined;
 }

@@ -129,7 +129,8 @@ export interface JobRecord extends StoredFiring {
   readonly lease?: StoredLease;
   /**
    * Counts the writes of a run that has no lease in the record. Without it, the record could return to an earlier text,
-   * and a delayed compare-and-swap that expects that text would succeed.
+   * and a delayed compare-and-swap that expects that text would succeed. Between two runs, a cancel sets it to the time
+   * of a trigger that it has withdrawn, for the same purpose.
    */
   readonly renewals?: number;
   /**
@@ -294,14 +295,20 @@ export function recordedError(error: unknown): string {
 
 /** How much of a message is read. It is more than a record holds, because indentation takes no room there. */
 const READ_ERROR_LENGTH = 4096;
+/** How much of it is searched for passwords, which is slow. A password that begins in the part that is read ends in it. */
+const SEARCHED_ERROR_LENGTH = 4 * READ_ERROR_LENGTH;
 
 /** As {@linkcode recordedError}, in at most this many bytes. */
 export function errorWithin(error: unknown, bytes: number): string {
   const { message = error } = Object(error);
   const hasMessage = typeof message !== "object" || message === null;
   const text = hasMessage ? String(message) : contentsOf(isError(error) ? message : error);
-  const causes = hasMessage ? messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES) : [];
-  const parts = [text, ...causes].map(withoutPasswords).filter((part) => part.trim() !== "").map((part) => {
+  // The contents of a plain object include its code and its causes.
+  const said = hasMessage || isError(error) ? messagesIn(error) : [];
+  const causes = said.filter((each) => each !== text).slice(-RECORDED_CAUSES);
+  const parts = [text, ...causes].map((part) => withoutPasswords(part.slice(0, SEARCHED_ERROR_LENGTH))).filter((part) =>
+    part.trim() !== ""
+  ).map((part) => {
     const line = asLogLine(part.slice(0, READ_ERROR_LENGTH));
     return { kept: [...line.slice(0, bytes)], isCut: part.length > READ_ERROR_LENGTH || line.length > bytes };
   });

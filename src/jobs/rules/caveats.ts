@@ -20,6 +20,8 @@ export type Caveat =
   | "triggered"
   /** A cancel has also withdrawn a trigger whose run had not begun. */
   | "trigger withdrawn"
+  /** The triggered run has begun before the cancel could withdraw it. */
+  | "trigger begun"
   /** There was nothing to end: no pause for a resume, and for a cancel only the wait for another attempt. */
   | "idle";
 

@@ -9,7 +9,12 @@ import { type JobRecord, MISSED_AFTER } from "../records/record.ts";
 import type { JobStatus } from "../status.ts";
 import type { Starts } from "./starts.ts";
 
+/** For this many ms after a firing, a restart or a frozen member is a likelier cause than a job that is gone. */
+const UNATTENDED_AFTER = 300_000;
+
 interface OverdueSchedule {
+  /** The oldest firing that is overdue. */
+  readonly overdueSince: number;
   readonly starts: Starts;
   readonly needsEachFiring: boolean;
   readonly isDeclared: boolean;
@@ -18,14 +23,18 @@ interface OverdueSchedule {
 /** Returns the status's `overdueReason`. */
 export function overdueReason(
   record: JobRecord | undefined,
-  { starts, starts: { firings }, needsEachFiring, isDeclared }: OverdueSchedule,
+  { overdueSince, starts, starts: { firings }, needsEachFiring, isDeclared }: OverdueSchedule,
   now: number,
 ): JobStatus["overdueReason"] {
   const last = lastRunOf(record);
   if (last?.outcome === "running") {
-    // A firing that is made up late may begin in a long gap of its pattern, such as the night, or have been due before one.
-    const gap = Math.min(firings.gapAround(last.at!), firings.gapAround(last.startedAt));
-    return now - last.startedAt > gap + MISSED_AFTER ? "hung" : "catching-up";
+    const { at, startedAt, attempt, isTriggered } = last;
+    // A late run may lie in a long gap of its pattern, such as the night, and so may its firing.
+    const gap = Math.min(...[at!, startedAt, firings.after(startedAt)].map((time) => firings.gapAround(time)));
+    if (now - startedAt > gap + MISSED_AFTER) return "hung";
+    // A trigger or a further attempt that holds up a firing makes up for nothing.
+    const makesUp = (attempt === 1 && !isTriggered) || (needsEachFiring && overdueSince <= startedAt);
+    return makesUp ? "catching-up" : undefined;
   }
   if (waitingIn(record).length > 0) return undefined;
   const endedAt = last === null ? 0 : last.lostAt ?? last.startedAt + (last.duration ?? 0);
@@ -33,5 +42,5 @@ export function overdueReason(
   // A skipped firing stays overdue until the next run. So a member that has run the job or logged a skip since the
   // latest firing may well declare it.
   const attendedAt = Math.max(endedAt, record?.reported ?? 0);
-  return isDeclared || now - starts.of(firings.after(attendedAt)) <= MISSED_AFTER ? undefined : "unattended";
+  return isDeclared || now - starts.of(firings.after(attendedAt)) <= UNATTENDED_AFTER ? undefined : "unattended";
 }

@@ -71,13 +71,14 @@ export function receiptOf(command: Command, caveat: Caveat | undefined): string 
         : delayed(`The ${firingOf(command)} will run again.`);
     case "pause":
       if (caveat === "triggered") {
-        return `${job} is paused, but its triggered run still begins. Cancelling the current run withdraws it.`;
+        return `${job} is paused, but its triggered run still begins.`;
       }
       return caveat === "running" ? `${job} is paused. Its run in progress goes on.` : `${job} is paused.`;
     case "resume":
       return caveat === "idle" ? `${job} was not paused.` : `${job} is resumed.`;
     case "cancel":
       if (caveat === "trigger withdrawn") return `${job} is told to stop, and its trigger is withdrawn.`;
+      if (caveat === "trigger begun") return `The run of ${job} had ended. Its triggered run has begun, and goes on.`;
       return caveat === "idle" ? `${job} makes no further attempt.` : `${job} is told to stop its run.`;
   }
 }

@@ -72,7 +72,7 @@ Deno.test("a job is failing while its later attempt runs", () => {
   const last = { ...RUN, attempt: 2, duration: null, outcome: "running" } as const;
   assertEquals(jobLines([{ ...ONCE, name: "seed", failures: 1, last }], NOW), [
     "jobs: 1, overdue: 0, failing: 1",
-    "  seed  retrying, attempt 2 on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
+    "  seed  FAILING; retrying, attempt 2 on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
   ]);
 });
 

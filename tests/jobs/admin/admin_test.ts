@@ -109,8 +109,8 @@ Deno.test("a cancel withdraws a trigger that waits, also when it is repeated, an
     const job = await jobWith(fields);
     if (fields.last.isCancelled) await job.cancel("report");
     await job.trigger("report");
-    const { isTriggerWithdrawn } = await new Admin({ cluster: "shop", store: job.store }).cancel("report");
-    assertEquals([isTriggerWithdrawn, (await job.list())[0].isTriggered], [true, false]);
+    const { trigger } = await new Admin({ cluster: "shop", store: job.store }).cancel("report");
+    assertEquals([trigger, (await job.list())[0].isTriggered], ["withdrawn", false]);
     await job.trigger("report");
     assertEquals((await job.list())[0].isTriggered, true, "a later trigger stays");
   }
@@ -119,7 +119,7 @@ Deno.test("a cancel withdraws a trigger that waits, also when it is repeated, an
     await job.trigger("report");
     const { trigger } = await job.control();
     job.set({ ...state(trigger), trigger });
-    assertEquals((await new Admin({ cluster: "shop", store: job.store }).cancel("report")).isTriggerWithdrawn, false);
+    assertEquals((await new Admin({ cluster: "shop", store: job.store }).cancel("report")).trigger, undefined);
   }
 });
 
