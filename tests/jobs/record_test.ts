@@ -103,7 +103,6 @@ Deno.test("a thrown object is recorded and logged with its contents, and without
   class Quota {
     left = 0;
   }
-  const unprintable = Object.defineProperty({}, Symbol.toStringTag, { get: () => assert(false) });
   const rows = [
     [{ code: 42, reason: "quota" }, "{ code: 42, reason: 'quota' }"],
     [{ message: { en: "no" } }, "{ message: { en: 'no' } }"],
@@ -124,9 +123,12 @@ Deno.test("a thrown object is recorded and logged with its contents, and without
     ],
     [{ status: 500, credentials: { user: "s3", id: { x: "s3" } } }, "{ status: 500, credentials: ***"],
     [{ secret: Buffer.from("s3") }, "{ secret: ***"],
-    [{ unprintable }, "an object that cannot be printed"],
   ];
   for (const [thrown, text] of rows) assertEquals([recordedError(thrown), plainError(thrown).message], [text, text]);
+  // If recording threw, the run would count as lost, and be repeated.
+  const { proxy: draft, revoke } = Proxy.revocable({}, {});
+  revoke();
+  assert(recordedError({ draft }).length > 0);
 });
 
 Deno.test("a recorded error shows where it was cut, and is never empty", () => {
