@@ -154,3 +154,15 @@ Deno.test("mongodb: a refusal, an odd reply and a foreign document are no missin
   server.before = ({ find }) => find && Promise.reject(failure({ code: 13_435 }, "not primary"));
   await assertRejects(() => link.read("k"), Error, "not primary");
 });
+
+Deno.test("mongodb: a tracer that prints the commands shows no record", async () => {
+  const printed = [];
+  const server = Object.assign(new MongodbServer(), {
+    before: (command) => void printed.push(JSON.stringify(command)),
+  });
+  const link = await server.connect();
+  await link.swap("k", undefined, "first secret");
+  await link.swap("k", "first secret", "second secret");
+  assertEquals(server.documents, [{ _id: "k", text: "second secret" }]);
+  assertEquals(printed.filter((text) => text.includes("secret")), []);
+});

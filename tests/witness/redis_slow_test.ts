@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { callStore } from "../../src/contracts/store_calls.ts";
 import { DURABLE_REDIS, freePort, startRedis, startSentinel } from "../../support/harness/servers.ts";
@@ -36,6 +37,30 @@ async function checkClients(url: string, clients: typeof REDIS_CLIENTS, { step }
 await serverTest(["redis"], "redis(): every client keeps the contract", async (t) => {
   await using server = await startRedis();
   await checkClients(server.url, { ...REDIS_CLIENTS, ...TUNED_CLIENTS }, t);
+});
+
+await serverTest(["redis"], "redis(): the drivers publish no record among a command's arguments", async () => {
+  await using server = await startRedis();
+  for (const [name, driver] of [["ioredis", ioredis.Redis], ["node-redis", nodeRedis]] as const) {
+    let published = "";
+    const note = (message: unknown): void => void (published += Object(message).args.join(" "));
+    using stack = new DisposableStack();
+    subscribe(`tracing:${name}:command:start`, note);
+    stack.defer(() => unsubscribe(`tracing:${name}:command:start`, note));
+    const witness = redis(server.url, { driver });
+    assert(await witness.swap(name, undefined, "first secret", NEVER));
+    assert(await witness.swap(name, "first secret", "second secret", NEVER));
+    assertEquals(await command(server.url, "GET", `democracy:${name}`), "second secret");
+    assertEquals([published.includes("(hidden) (hidden)"), published.includes("secret")], [true, false], name);
+  }
+});
+
+await serverTest(["redis"], "redis(): a client that turns Buffers into strings stores nothing", async () => {
+  await using server = await startRedis();
+  const evaluate = (...values: unknown[]) => command(server.url, "EVAL", ...values.map(String));
+  const witness = redis({ status: "ready", defineCommand() {}, eval: evaluate } as never);
+  await assertRejects(async () => await witness.swap("k", undefined, "text", NEVER), Error, "converted a Buffer");
+  assertEquals(await command(server.url, "EXISTS", "democracy:k"), 0);
 });
 
 await serverTest(["redis"], "redis(): a client of Redis Cluster that reads from replicas keeps it too", async (t) => {

@@ -1,6 +1,7 @@
 /** What the adapter does around its scripts. The scripts themselves need a server: see `redis_slow_test.ts`. */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { Buffer } from "node:buffer";
 import { EventEmitter } from "node:events";
 import { callStore } from "../../src/contracts/store_calls.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
@@ -11,7 +12,8 @@ import { assertSwapsExactly, linkOf } from "./stand_ins/links.ts";
 import { NEVER } from "./support.ts";
 
 /** Plays the three scripts on the keys of one database. */
-function evaluate({ keys, info = "" }, script, key, [next, expected]) {
+function evaluate({ keys, info = "" }, script, key, values) {
+  const [next, expected] = values.map((bytes) => Buffer.from(bytes).toString());
   if (script.includes("info('memory')")) return [info];
   if (!script.includes("'SET'")) return keys.has(key) ? [keys.get(key)] : [];
   if (keys.get(key) !== expected) return [];
@@ -40,6 +42,16 @@ for (const [name, clientOf] of Object.entries(CLIENTS)) {
     const server = database();
     await assertSwapsExactly(await linkOf(redisCopies(clientOf(on(server)))));
     assertEquals(server.keys.get("democracy:a for a"), "next");
+  });
+
+  Deno.test(`redis: through ${name}, a tracer that prints the arguments shows no record`, async () => {
+    let printed;
+    const link = await linkOf(redisCopies(clientOf((_script, _key, values) => {
+      printed = [values.join(), JSON.stringify(values)];
+      return Promise.resolve([]);
+    })));
+    await link.swap("k", "old", "new");
+    assertEquals(printed, ["(hidden),(hidden)", '["(hidden)","(hidden)"]']);
   });
 
   Deno.test(`redis: through ${name}, an error or an odd reply is no missing record, success or mismatch`, async () => {

@@ -7,6 +7,7 @@
  */
 
 import { onMoving } from "../../base/change_advice.ts";
+import { hiddenString } from "../connection/hidden.ts";
 import { type Link, STATEMENT_TIME } from "../connection/link.ts";
 import { withReaderRemedy } from "../connection/reader_remedy.ts";
 import type { BlockedWrites } from "./blocked_writes.ts";
@@ -158,11 +159,12 @@ export class Documents implements Link {
   }
 
   /** Resolves to whether it has written. */
-  async #write(key: string, expected: string | undefined, text: string): Promise<boolean> {
-    const update = { q: { _id: key, text: expected }, u: { $set: { text } }, ...this.#exactly };
-    const command = expected === undefined
-      ? { insert: this.#name, documents: [{ _id: key, text }] }
-      : { update: this.#name, updates: [update] };
+  async #write(key: string, expected: string | undefined, next: string): Promise<boolean> {
+    const text = hiddenString(next);
+    const command = expected === undefined ? { insert: this.#name, documents: [{ _id: key, text }] } : {
+      update: this.#name,
+      updates: [{ q: { _id: key, text: hiddenString(expected) }, u: { $set: { text } }, ...this.#exactly }],
+    };
     const { n, writeErrors: [failure] = [] } = await this.#runDurably(command);
     if (failure === undefined) return n === 1;
     if (expected === undefined && failure.code === MONGODB_CODES.duplicateKey) return false;

@@ -6,6 +6,7 @@
 
 import { sleep } from "../../base/waits.ts";
 import { clientError, hasMethods, replyText } from "../clients.ts";
+import { hiddenBytes } from "../connection/hidden.ts";
 
 /** What {@linkcode RedisClient} needs of a `Redis` or `Cluster` of the package `ioredis`. */
 export interface IoredisClient {
@@ -16,10 +17,10 @@ export interface IoredisClient {
    *
    * @param script The Lua source.
    * @param keyCount The number of keys.
-   * @param keysAndValues The keys, and then the other arguments.
+   * @param keysAndValues The keys as strings, and then the other arguments as Buffers.
    * @returns The reply.
    */
-  eval(script: string, keyCount: number, ...keysAndValues: string[]): Promise<unknown>;
+  eval(script: string, keyCount: number, ...keysAndValues: never[]): Promise<unknown>;
 }
 
 /** What {@linkcode RedisClient} needs of a client, pool, cluster or sentinel of the package `redis`. */
@@ -32,10 +33,10 @@ export interface NodeRedisClient {
    * Runs a script.
    *
    * @param script The Lua source.
-   * @param options The keys and the other arguments.
+   * @param options The keys, and the other arguments as Buffers.
    * @returns The reply.
    */
-  eval(script: string, options: { keys: string[]; arguments: string[] }): Promise<unknown>;
+  eval(script: string, options: { keys: string[]; arguments: never[] }): Promise<unknown>;
 }
 
 /** A client of the package `ioredis`, or of `redis` from version 4 on. */
@@ -61,14 +62,14 @@ export function evaluateThrough(client: RedisClient): Evaluate {
   if (hasMethods(client, "eval", "defineCommand") && "status" in client) {
     return async (script, key, values, signal) => {
       await untilConnected(client, signal);
-      return replyTexts(await client.eval(script, 1, key, ...values));
+      return replyTexts(await client.eval(script, 1, ...[key, ...values.map(hiddenBytes)] as never[]));
     };
   }
   if (hasMethods(client, "eval") && "isOpen" in client) {
     const modern = modernized(client);
     return async (script, key, values, signal) => {
       await untilConnected(client, signal);
-      return replyTexts(await modern.eval(script, { keys: [key], arguments: values }));
+      return replyTexts(await modern.eval(script, { keys: [key], arguments: values.map(hiddenBytes) as never[] }));
     };
   }
   throw clientError("redis", 'a client of the package "ioredis", or of "redis" from version 4 on', client);

@@ -3,6 +3,13 @@
 import { mongodbCopies } from "../../../src/witness/mongodb/client.ts";
 import { failure, linkOf } from "./links.ts";
 
+/** Returns what the server gets of a command's value. */
+function sent(value) {
+  if (Object(value) !== value) return value;
+  if (Array.isArray(value)) return value.map(sent);
+  return value.toBSON?.() ?? Object.fromEntries(Object.entries(value).map(([name, each]) => [name, sent(each)]));
+}
+
 /** The collection's default collation ignores case, and a secondary has no documents yet. */
 export class MongodbServer {
   readonly databaseName = "app";
@@ -21,7 +28,7 @@ export class MongodbServer {
 
   async command(command, { readPreference }) {
     const reply = await this.before(command) ??
-      (command.find ? this.#find(command, readPreference) : this.#write(command));
+      (command.find ? this.#find(command, readPreference) : this.#write(sent(command)));
     return this.isStandalone ? reply : { operationTime: 1, ...reply };
   }
 
