@@ -133,8 +133,10 @@ class SelectedDatabase {
 async function databaseOf(client: RedisClient): Promise<number | undefined> {
   if (isCluster(client)) return 0;
   try {
+    // Only in lower case does ioredis keep this command out of an automatic pipeline. The application's commands would
+    // join that pipeline, and go untraced with it.
     const info = "status" in client
-      ? await Object(client).call?.("CLIENT", "INFO")
+      ? await Object(client).call?.("client", "INFO")
       : await commandsOf(client).sendCommand(...hasMethods(client, "getSentinelNode") ? [false] : [], [
         "CLIENT",
         "INFO",
