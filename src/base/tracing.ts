@@ -2,10 +2,14 @@
  * Keeps this library's own I/O out of the application's traces.
  *
  * Every copy of `@opentelemetry/api` 1.x registers the application's SDK under one global symbol. This module reads
- * that symbol, so it needs no dependency on OpenTelemetry.
+ * that symbol, so it needs no dependency on OpenTelemetry. `agents.ts` has the tracers that ignore OpenTelemetry.
  *
  * @module
  */
+
+import type { AsyncLocalStorage } from "node:async_hooks";
+import { agentSuppressors, type Suppressor } from "./agents.ts";
+import { builtin } from "./builtin.ts";
 
 /** OpenTelemetry's `Context`. */
 export interface TraceContext {
@@ -21,12 +25,19 @@ interface Telemetry {
   readonly metrics?: { getMeter(name: string): object };
 }
 
+/** One call of {@linkcode untraced} or {@linkcode neverTraced}. */
+interface Suppression {
+  isOver(): boolean;
+  /** Calls `act` in the async context in which the suppression began. */
+  outside<Result>(act: () => Result): Result;
+}
+
 /** The key of a context's span. */
 export const ACTIVE_SPAN: symbol = Symbol.for("OpenTelemetry Context Key SPAN");
 const TELEMETRY = Symbol.for("opentelemetry.js.api.1");
 const SUPPRESS_TRACING = Symbol.for("OpenTelemetry SDK Context Key SUPPRESS_TRACING");
-/** The key under which a context that suppresses tracing keeps the application's original context. */
-const OUTER_CONTEXT = Symbol.for("@polis/democracy/outer-context");
+/** The global that holds the current `Suppression` for all copies of this module. It exists only beside a tracer. */
+const SUPPRESSIONS = Symbol.for("@polis/democracy/suppressions");
 
 const SPAN_METHODS = "addEvent addLink addLinks end recordException setAttribute setAttributes setStatus updateName";
 
@@ -38,15 +49,16 @@ export function telemetry(): Telemetry {
 /**
  * Calls `act` with tracing suppressed until its promise settles. A socket or timer that `act` creates inherits the
  * suppressing context, and may later serve the application, as a pooled connection does. So once the promise has
- * settled, that context behaves like the original one again.
+ * settled, that context is traced again.
  */
 export function untraced<Result>(act: () => Result): Result {
-  if (telemetry().context === undefined) return act();
+  const suppressors = presentSuppressors();
+  if (suppressors.length === 0) return act();
   let isOver = false;
   let result: Result | undefined;
   const end = (): void => void (isOver = true);
   try {
-    result = suppressing(act, () => isOver);
+    result = suppressing(suppressors, act, () => isOver);
     return result;
   } finally {
     Promise.resolve(result).then(end, end);
@@ -55,35 +67,54 @@ export function untraced<Result>(act: () => Result): Result {
 
 /** Like {@linkcode untraced}, but the suppression never ends. Use it for a client that only this library uses. */
 export function neverTraced<Result>(act: () => Result): Result {
-  return suppressing(act, () => false);
+  const suppressors = presentSuppressors();
+  return suppressors.length === 0 ? act() : suppressing(suppressors, act, () => false);
 }
 
 /**
  * Wraps `act` so that it runs with tracing restored, even if it is called inside {@linkcode untraced}. Use it for
  * callbacks that run the application's code.
  */
-export function retraced<Values extends unknown[]>(act: (...values: Values) => void): (...values: Values) => void {
+export function retraced<Values extends unknown[], Result>(
+  act: (...values: Values) => Result,
+): (...values: Values) => Result {
   return (...values) => {
-    const { context } = telemetry();
-    return context === undefined ? act(...values) : context.with(outerOf(context.active()), () => act(...values));
+    const current = suppressions()?.getStore();
+    return current === undefined || current.isOver() ? act(...values) : current.outside(() => act(...values));
   };
 }
 
-/** Returns a context without this module's suppression. */
-export function outerOf(context: TraceContext): TraceContext {
-  return context.getValue(OUTER_CONTEXT) as TraceContext | undefined ?? context;
+function suppressions(): AsyncLocalStorage<Suppression> | undefined {
+  return Reflect.get(globalThis, SUPPRESSIONS);
 }
 
-function suppressing<Result>(act: () => Result, isOver: () => boolean): Result {
+function presentSuppressors(): Suppressor[] {
   const { context } = telemetry();
-  if (context === undefined) return act();
-  const outer = outerOf(context.active());
-  const expiring = (inner: TraceContext): TraceContext => ({
-    getValue: (key) => key === OUTER_CONTEXT ? outer : (isOver() ? outer : inner).getValue(key),
-    setValue: (key, value) => isOver() ? outer.setValue(key, value) : expiring(inner.setValue(key, value)),
-    deleteValue: (key) => isOver() ? outer.deleteValue(key) : expiring(inner.deleteValue(key)),
-  });
-  return context.with(expiring(outer.setValue(SUPPRESS_TRACING, true).setValue(ACTIVE_SPAN, unsampledSpan())), act);
+  // Sentry may keep its scopes in OpenTelemetry's context, so that context has to be set first.
+  return [...context === undefined ? [] : [openTelemetrySuppressor(context)], ...agentSuppressors()];
+}
+
+function suppressing<Result>(suppressors: readonly Suppressor[], act: () => Result, isOver: () => boolean): Result {
+  const { AsyncLocalStorage } = builtin("node:async_hooks");
+  const storage = suppressions() ?? new AsyncLocalStorage<Suppression>();
+  Reflect.set(globalThis, SUPPRESSIONS, storage);
+  const suppressed = suppressors.reduceRight((inner, suppress) => () => suppress(inner, isOver), act);
+  const begin = (): Result => storage.run({ isOver, outside: AsyncLocalStorage.snapshot() }, suppressed);
+  // One call often starts the next. Leave the earlier call's context first, or the contexts would form an endless chain.
+  const earlier = storage.getStore();
+  return earlier === undefined ? begin() : earlier.outside(begin);
+}
+
+function openTelemetrySuppressor(context: NonNullable<Telemetry["context"]>): Suppressor {
+  return (act, isOver) => {
+    const outer = context.active();
+    const expiring = (inner: TraceContext): TraceContext => ({
+      getValue: (key) => (isOver() ? outer : inner).getValue(key),
+      setValue: (key, value) => isOver() ? outer.setValue(key, value) : expiring(inner.setValue(key, value)),
+      deleteValue: (key) => isOver() ? outer.deleteValue(key) : expiring(inner.deleteValue(key)),
+    });
+    return context.with(expiring(outer.setValue(SUPPRESS_TRACING, true).setValue(ACTIVE_SPAN, unsampledSpan())), act);
+  };
 }
 
 /**

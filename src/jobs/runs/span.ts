@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ACTIVE_SPAN, outerOf, telemetry, type TraceContext } from "../../base/tracing.ts";
+import { ACTIVE_SPAN, telemetry, type TraceContext } from "../../base/tracing.ts";
 import { isError } from "../../base/error_code.ts";
 import type { RunInfo } from "../records/record.ts";
 import { CancelledRun } from "../context.ts";
@@ -42,7 +42,7 @@ export function inRunSpan<Result extends { readonly last: RunInfo; readonly err:
     "democracy.token": token,
     ...at !== null && { "democracy.job.at": new Date(at).toISOString() },
   };
-  const outer = outerOf(context.active());
+  const outer = context.active();
   const tracer = (trace as TracerProvider).getTracer("@polis/democracy");
   const span = safely(() => tracer.startSpan(`job ${name}`, { root: true, attributes }, outer));
   if (span === undefined) return perform();
