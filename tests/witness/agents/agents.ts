@@ -34,11 +34,14 @@ export const AGENT_PACKAGES = [
 /** Returns the agents for the collector on this port of loopback. */
 export function agentsFor(port: number): Record<string, Agent> {
   const url = `http://127.0.0.1:${port}`;
-  const sentry = (main: string): Agent => ({
+  const sentry = (main: string, options = ""): Agent => ({
     main,
-    start: `agent.init({ dsn: "http://key@127.0.0.1:${port}/1", tracesSampleRate: 1 });
+    start: `agent.init({ dsn: "http://key@127.0.0.1:${port}/1", tracesSampleRate: 1, ${options} });
       globalThis.traced = (work) => agent.startSpan({ name: "request" }, work);
-      globalThis.flush = () => agent.flush(60_000);`,
+      globalThis.flush = () => {
+        agent.captureException(new Error("for the breadcrumbs"));
+        return agent.flush(60_000);
+      };`,
     hook: "",
     env: {},
   });
@@ -61,6 +64,7 @@ export function agentsFor(port: number): Record<string, Agent> {
     },
     "Sentry 10": sentry("sentry10"),
     "Sentry 11": sentry("@sentry/node"),
+    "Sentry 11 with OpenTelemetry": sentry("@sentry/node", "enableOpenTelemetrySetup: true"),
     OpenTelemetry: {
       main: "@opentelemetry/sdk-trace",
       start: `const { OTLPTraceExporter } = require("@opentelemetry/exporter-trace-otlp-http");

@@ -7,23 +7,19 @@
  */
 
 import mysql2 from "npm:mysql2@3/promise";
-import { Buffer } from "node:buffer";
-import { networkInterfaces, tmpdir } from "node:os";
-import { unzipSync } from "node:zlib";
 import { capture, print } from "../../../support/base/process.ts";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { startMongodb } from "../../../support/harness/mongodb_servers.ts";
 import { startMariadb } from "../../../support/harness/mysql_servers.ts";
 import { startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import { agentsFor, preloadOf } from "./agents.ts";
+import { enterSandbox, startCollector } from "./collector.ts";
 
 /** The service sends each of these through one driver. An agent that reports none of a driver's has not patched it. */
 const MARKERS = ["pg_marker", "mysql2_marker", "ioredis_marker", "node_redis_marker", "mongodb_marker"];
 
-if (Deno.pid !== 1 || Object.keys(networkInterfaces()).join() !== "lo") throw new Error("This is not a sandbox");
+await enterSandbox();
 const [cwd] = Deno.args;
-// The servers do not run as root.
-await Deno.chmod(tmpdir(), 0o755);
 await using postgres = await startPostgres();
 await using mysql = await startMariadb();
 await using redis = await startRedis();
@@ -32,20 +28,15 @@ const administrator = await mysql2.createConnection(mysql.url);
 await administrator.query(await docBlock("sql", "CREATE TABLE democracy_fence"));
 await administrator.end();
 
-let reported = "";
-await using collector = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
-  const body = Buffer.from(await request.arrayBuffer());
-  reported += request.headers.has("content-encoding") ? unzipSync(body) : body;
-  return Response.json({});
-});
+await using collector = startCollector();
 
-for (const [name, agent] of Object.entries(agentsFor(collector.addr.port))) {
+for (const [name, agent] of Object.entries(agentsFor(collector.port))) {
   for (const [extension, flag] of [["cjs", "--require"], ["mjs", "--import"]] as const) {
-    reported = "";
     await Deno.writeTextFile(`${cwd}/agent.${extension}`, preloadOf(agent, extension));
     const urls = [postgres, mysql, redis, mongodb].map(({ url }) => url);
     const args = [flag, `./agent.${extension}`, "service.mjs", extension, ...urls];
     const { ok, stdout, stderr } = await capture("node", args, { cwd, env: agent.env, timeout: 90_000 });
+    const reported = collector.take();
     const unseen = MARKERS.filter((marker) => !reported.includes(marker));
     const hasPassed = ok && unseen.length === 0;
     print(`${name}, ${extension}: ${hasPassed ? "ok" : `FAILED\nNot reported: ${unseen}\n${stdout}${stderr}`}\n`);
