@@ -79,7 +79,8 @@ export function marksOf(job: JobStatus, now: number): string[] {
     ...(isPaused ? ["PAUSED"] : []),
     ...(isTriggered ? ["TRIGGERED"] : []),
     ...(isCancelling ? ["CANCELLING"] : []),
-    // Any other run shows the failure itself.
+    ...(overdueReason === "hung" ? ["HUNG"] : []),
+    // A run that has ended shows the failure itself.
     ...(isFailing(job) && job.last?.outcome === "running" ? ["FAILING"] : []),
     ...(overdueSince === null ? [] : [`${lateness} by ${formatDuration(now - overdueSince)}`]),
   ];

@@ -33,7 +33,10 @@ export interface JobListing {
   log(): Promise<readonly LoggedCommand[]>;
 }
 
-/** As `readJobs`, through a given client. `wall` returns the time in ms since the Unix epoch, and `isDeclared` tells whether a member is known to declare a job. */
+/**
+ * As `readJobs`, through a given client. `wall` returns the time in ms since the Unix epoch, and `isDeclared` tells
+ * whether a member is known to declare a job.
+ */
 export async function listJobs(
   store: StoreClient,
   cluster: string,

@@ -172,6 +172,11 @@ export function isRunning(record: JobRecord | undefined): boolean {
   return record?.last?.outcome === "running";
 }
 
+/** Returns when a run that is over has ended, or was found lost. If neither is recorded, it returns the run's start. */
+export function endOf({ startedAt, duration, lostAt }: RunInfo): number {
+  return lostAt ?? startedAt + (duration ?? 0);
+}
+
 /** Whether it is the record of a `runOnce` that has succeeded. */
 export function isFinished(record: JobRecord | undefined): boolean {
   return record?.plan === null && record.last?.outcome === "succeeded";

@@ -5,7 +5,7 @@
  */
 
 import { lastRunOf, waitingIn } from "../records/firing.ts";
-import { type JobRecord, MISSED_AFTER } from "../records/record.ts";
+import { endOf, type JobRecord, MISSED_AFTER } from "../records/record.ts";
 import type { JobStatus } from "../status.ts";
 import type { Starts } from "./starts.ts";
 
@@ -37,7 +37,7 @@ export function overdueReason(
     return makesUp ? "catching-up" : undefined;
   }
   if (waitingIn(record).length > 0) return undefined;
-  const endedAt = last === null ? 0 : last.lostAt ?? last.startedAt + (last.duration ?? 0);
+  const endedAt = last === null ? 0 : endOf(last);
   if (needsEachFiring && now - endedAt <= MISSED_AFTER) return "catching-up";
   // A skipped firing stays overdue until the next run. So a member that has run the job or logged a skip since the
   // latest firing may well declare it.

@@ -70,9 +70,7 @@ export function receiptOf(command: Command, caveat: Caveat | undefined): string 
         ? `A retry of the ${firingOf(command)} is already waiting.`
         : delayed(`The ${firingOf(command)} will run again.`);
     case "pause":
-      if (caveat === "triggered") {
-        return `${job} is paused, but its triggered run still begins.`;
-      }
+      if (caveat === "triggered") return `${job} is paused, but its triggered run still begins.`;
       return caveat === "running" ? `${job} is paused. Its run in progress goes on.` : `${job} is paused.`;
     case "resume":
       return caveat === "idle" ? `${job} was not paused.` : `${job} is resumed.`;

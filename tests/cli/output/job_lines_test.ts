@@ -76,10 +76,14 @@ Deno.test("a job is failing while its later attempt runs", () => {
   ]);
 });
 
-Deno.test("a job that catches up is not overdue, and gets no advice", () => {
+Deno.test("a job that catches up is not overdue, a hung one is, and neither gets advice", () => {
   const job = { ...DAILY, name: "report", last: null, overdueSince: AT, overdueReason: "catching-up" } as const;
   assertEquals(jobLines([job], NOW).map((line) => line.split("; ")[0]), [
     "jobs: 1, overdue: 0, failing: 0, catching up: 1",
     "  report  catching up, behind by 1 min 30 s",
+  ]);
+  assertEquals(jobLines([{ ...job, overdueReason: "hung" }], NOW).map((line) => line.split("; has")[0]), [
+    "jobs: 1, overdue: 1, failing: 0",
+    "  report  HUNG; OVERDUE by 1 min 30 s",
   ]);
 });
