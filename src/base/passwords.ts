@@ -14,7 +14,8 @@ const PASSWORD_IN_URL = /(:\/\/[^\s:/[]*:)(?!\d+[/\s])(?:\S{0,8192}|[^/@]{0,8192
  * for a port. An S3 URL never has a port.
  */
 const SECRET_IN_S3_URL = /(\bs3:\/\/\w{1,256}:)[\w+/=]{1,8192}@/giu;
-const PASSWORD_PARAMETER = /((?:password|authMechanismProperties)=)(?:'[^']*'|"[^"]*"|[^&\s]+)/giu;
+/** It skips a value that `withoutSecrets` has masked, or it would take the quote that ends its string. */
+const PASSWORD_PARAMETER = /((?:password|authMechanismProperties)=)(?!\*\*\*['"`])(?:'[^']*'|"[^"]*"|[^&\s]+)/giu;
 
 /**
  * Replaces passwords with `***`. They are found by their position in a URL or parameter, and not by their value: if a
@@ -27,15 +28,14 @@ export function withoutPasswords(text: string): string {
   );
 }
 
-/** The name of a field, a header or a parameter that is likely to hold a secret. `inputTokens` and `bypass` are none. */
+/** Part of the name of a field, a header or a parameter that is likely to hold a secret. */
 const SECRET_NAME =
-  /passw|passphrase|(?<![a-z])pass\b|pwd|secret|token(?!s)|(?:api|access|private).?key|auth(?:oriz|\b)|cookie|credential/u;
-/** What lies between such a name and its value: in an object, JSON, a header, a query, a Map, or a list of pairs. */
+  /passw|passphrase|(?<!by)pass\b|pwd|secret|token|jwt|cookie|credential|auth(?!or(?!iz))|(?:api|access|account|private|encryption|signing).?key/u;
+/** The rest of that name and its separator, in an object, JSON, XML, a header, a query, a Map or a list of pairs. */
 const SECRET_SEPARATOR =
-  /[\w-]{0,40}(?:\\*["']? ?(?:=>|[:=])|["'],(?: value:)?) ?(?! |>|true\b|false\b|null\b|undefined\b)/u;
-/** A quoted or a bare value. The end of any other value, such as an object, is unknown, so it takes the rest of the text. */
-const SECRET_VALUE =
-  /(?<quote>["'`])(?:(?!\k<quote>)[^\\]|\\+[^\\])*\k<quote>|[^\\,&'"`{}[<]+(?=\\[rn]|[,&'"`}]|$)|.+/u;
+  /[\w-]{0,40}(?:\\*["']? ?(?:=>|[:=>])|["'],(?: value:)?) {0,8}(?! |>|true\b|false\b|null\b|undefined\b)/u;
+/** A quoted or a bare value. Where an object or a text with escapes ends is unknown, so it takes all that follows. */
+const SECRET_VALUE = /(?<quote>["'`])(?:(?!\k<quote>)[^\\])*\k<quote>|[^\\,&'"`{}[<]+(?=\\[rn]|[,&'"`}]|$)|.+/u;
 const SECRET_FIELD = new RegExp(
   `((?:${SECRET_NAME.source})${SECRET_SEPARATOR.source})(?:${SECRET_VALUE.source})`,
   "gisu",
@@ -43,10 +43,10 @@ const SECRET_FIELD = new RegExp(
 
 /** Masks the secrets in the text that `inspect` has returned for a value. */
 export function withoutSecrets(printed: string): string {
-  return withoutPasswords(printed).replace(
-    SECRET_FIELD,
-    (field: string, name: string, quote = "") => `${name}${quote}***${quote}${field.endsWith(" ") ? " " : ""}`,
-  );
+  const mask = (field: string, name: string, quote = ""): string =>
+    `${name}${quote}***${quote}${field.endsWith(" ") ? " " : ""}`;
+  // The fields come first, because the match of a URL's password may run on into the next field and swallow its name.
+  return withoutPasswords(printed.replace(SECRET_FIELD, mask));
 }
 
 /** Whether the text is a URL with a password. Use it to refuse a path, which the system's own errors would quote. */

@@ -70,6 +70,7 @@ export const TUNED_CLIENTS: Record<string, Open> = {
   "redis with a cache": (url) => connect(nodeRedis.createClient({ url, RESP: 3, clientSideCache: { ttl: 0 } })),
   "redis as a pool": (url) => connect(nodeRedis.createClientPool({ url })),
   ...IS_FULL_RUN && {
+    "redis with a leftover legacyMode": (url) => connect(Object(nodeRedis).createClient({ url, legacyMode: true })),
     "the oldest redis in legacy mode": (url) =>
       connect(Object(REDIS_VERSIONS[oldest("redis")]).createClient({ url, legacyMode: true })),
   },

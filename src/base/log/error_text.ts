@@ -48,7 +48,9 @@ const MAX_CONTENTS = 16_384;
 export function contentsOf(value: unknown): string {
   try {
     const printed = inspect(value, { depth: 4, breakLength: Infinity, compact: true });
-    return withoutSecrets(printed.slice(0, MAX_CONTENTS)) + (printed.length > MAX_CONTENTS ? "…" : "");
+    if (printed.length <= MAX_CONTENTS) return withoutSecrets(printed);
+    // A URL that is cut before its "@" would show its password.
+    return `${withoutSecrets(printed.slice(0, Math.max(0, printed.lastIndexOf(" ", MAX_CONTENTS))))} …`;
   } catch {
     return "an object that cannot be printed";
   }

@@ -1,8 +1,8 @@
 /**
  * An operator's cancel, which writes to the job's record and to its commands.
  *
- * It also withdraws a trigger whose run has not begun. That run would begin as soon as the cancelled one has ended, even
- * in a pause, and the operator would have no way to stop the job.
+ * It also withdraws a trigger whose run has not begun. That run would begin as soon as the cancelled one has ended,
+ * even in a pause, and the operator would have no way to stop the job.
  *
  * @module
  */
@@ -99,16 +99,17 @@ async function stopRun(target: CancelTarget, run: RunInfo): Promise<number | und
 }
 
 /**
- * Finds out whether the run of a removed trigger has begun, and sees to it that it cannot begin later. A member that has
- * read the trigger may be about to claim it. Any new text of the record makes that claim fail, and the member then reads
- * the commands again. While a run is in progress, its outcome will be such a text.
+ * Finds out whether the run of a removed trigger has begun, and keeps it from beginning later. A member that has read
+ * the trigger may be about to claim it, also as it takes over a cancelled run. Any new text of the record makes that
+ * claim fail, and the member then reads the commands again.
  */
 async function settleWithdrawal(target: CancelTarget, trigger: number): Promise<Cancellation["trigger"]> {
   let hasBegun = false;
   await changeRecord(target, (record) => {
     hasBegun = record?.trigger === trigger;
-    const isSettled = hasBegun || record === undefined || isRunning(record) || record.renewals === trigger;
-    return isSettled ? record : { ...record, renewals: trigger };
+    if (hasBegun || record === undefined || record.renewals === trigger) return record;
+    // The claim of another run is such a text already.
+    return isRunning(record) && !record.last!.isCancelled ? record : { ...record, renewals: trigger };
   });
   return hasBegun ? "begun" : "withdrawn";
 }

@@ -61,7 +61,7 @@ export interface RunInfo {
   readonly error: string | null;
   /** Set if an operator has cancelled it, or the attempts that would have followed it. */
   readonly isCancelled?: true;
-  /** When an operator cancelled the further attempts, by that operator's clock. Set only if the run had ended by then. */
+  /** When an operator cancelled the further attempts, by that operator's clock. Set only if the run had ended. */
   readonly cancelledAt?: number;
   /** Set if its firing was triggered by an operator. */
   readonly isTriggered?: true;
@@ -129,7 +129,7 @@ export interface JobRecord extends StoredFiring {
   readonly lease?: StoredLease;
   /**
    * Counts the writes of a run that has no lease in the record. Without it, the record could return to an earlier text,
-   * and a delayed compare-and-swap that expects that text would succeed. Between two runs, a cancel sets it to the time
+   * and a delayed compare-and-swap that expects that text would succeed. A cancel sets it to the time
    * of a trigger that it has withdrawn, for the same purpose.
    */
   readonly renewals?: number;
@@ -300,7 +300,7 @@ export function recordedError(error: unknown): string {
 
 /** How much of a message is read. It is more than a record holds, because indentation takes no room there. */
 const READ_ERROR_LENGTH = 4096;
-/** How much of it is searched for passwords, which is slow. A password that begins in the part that is read ends in it. */
+/** How much of it is searched for passwords, which is slow. It holds any password that begins in the part above. */
 const SEARCHED_ERROR_LENGTH = 4 * READ_ERROR_LENGTH;
 
 /** As {@linkcode recordedError}, in at most this many bytes. */

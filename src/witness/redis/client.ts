@@ -88,8 +88,8 @@ export function isReady(client: RedisClient): boolean {
 /** Returns an `eval` that behaves in version 4 of the package `redis` as it does in later versions. */
 function modernized(client: NodeRedisClient): Pick<NodeRedisClient, "eval"> {
   const old = Object(client);
-  // In legacy mode, the client's own methods take callbacks.
-  if (old.options?.legacyMode) return old.v4;
+  // In legacy mode, the client's own methods take callbacks. Later versions keep that option, but ignore it.
+  if (old.options?.legacyMode) return old.v4 ?? client;
   if (!hasMethods(client, "getSlotMaster") || hasMethods(client, "withTypeMapping")) return client;
   // In version 4, a cluster's `eval` ignores the key and picks any node, so route the command by its key here.
   return {

@@ -188,7 +188,7 @@ async function ping(client: RedisClient): Promise<void> {
 }
 
 function commandsOf(client: RedisClient): { ping?(): unknown; sendCommand(...values: unknown[]): unknown } {
-  return Object(client).options?.legacyMode ? Object(client).v4 : Object(client);
+  return (Object(client).options?.legacyMode && Object(client).v4) || Object(client);
 }
 
 function isCluster(client: RedisClient): boolean {

@@ -111,6 +111,7 @@ Deno.test("a cancel withdraws a trigger that waits, also when it is repeated, an
     await job.trigger("report");
     const { trigger } = await new Admin({ cluster: "shop", store: job.store }).cancel("report");
     assertEquals([trigger, (await job.list())[0].isTriggered], ["withdrawn", false]);
+    assertEquals(job.record().renewals, (await job.control()).lastTrigger, "a claim on its way finds a new text");
     await job.trigger("report");
     assertEquals((await job.list())[0].isTriggered, true, "a later trigger stays");
   }
