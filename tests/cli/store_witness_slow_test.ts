@@ -41,7 +41,9 @@ function urlOf({ url }: Server, password = PASSWORD): string {
 async function open(driver: string, text: string): Promise<StoreConnection & AsyncDisposable> {
   const url = parseWitness(text, "--witness");
   const load = (name) =>
-    driver.startsWith(`${name}@`) ? import(`npm:${driver}`) : Promise.reject(new Error(`No "${name}"`));
+    driver.startsWith(`${name}@`)
+      ? import(`npm:${driver}`)
+      : Promise.reject(Object.assign(new Error(`No "${name}"`), { code: "ERR_MODULE_NOT_FOUND" }));
   const connect = await commandDriver(url.kind, load);
   const connection = new StoreConnection(url, () => connect(url, {}));
   return Object.assign(connection, { [Symbol.asyncDispose]: () => connection.close() });
