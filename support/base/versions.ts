@@ -22,7 +22,7 @@ export const VERSIONS: Readonly<Record<string, readonly string[]>> = {
   "@fastify/cors": ["11"],
   "@godaddy/terminus": ["4"],
   "@hono/node-server": ["2", "1"],
-  "@informalsystems/quint": ["0.35.0"],
+  "@informalsystems/quint": ["0.35.1"],
   "@koa/bodyparser": ["6"],
   "@koa/cors": ["5"],
   "@mikro-orm/*": ["7", "6.6.17"],

@@ -6,7 +6,7 @@
  */
 
 import { fileURLToPath } from "node:url";
-import commands from "npm:@informalsystems/quint@0.35.0/dist/src/cliCommands.js";
+import commands from "npm:@informalsystems/quint@0.35.1/dist/src/cliCommands.js";
 
 /** What Quint's commands pass on to each other. */
 interface Stage {
