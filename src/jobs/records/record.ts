@@ -311,9 +311,8 @@ export function errorWithin(error: unknown, bytes: number): string {
   // The contents of a plain object include its code and its causes.
   const said = hasMessage || isError(error) ? messagesIn(error) : [];
   const causes = said.filter((each) => each !== text).slice(-RECORDED_CAUSES);
-  const parts = [text, ...causes].map((part) => withoutPasswords(part.slice(0, SEARCHED_ERROR_LENGTH))).filter((part) =>
-    part.trim() !== ""
-  ).map((part) => {
+  const masked = [text, ...causes].map((part) => withoutPasswords(part.slice(0, SEARCHED_ERROR_LENGTH)));
+  const parts = masked.filter((part) => part.trim() !== "").map((part) => {
     const line = asLogLine(part.slice(0, READ_ERROR_LENGTH));
     return { kept: [...line.slice(0, bytes)], isCut: part.length > READ_ERROR_LENGTH || line.length > bytes };
   });

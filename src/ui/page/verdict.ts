@@ -75,11 +75,10 @@ function clusterProblems({ scene, vacancy, isWitnessAway }: Findings): Problem[]
 /** Returns the line below those that name the jobs with a fault, if there is one. */
 function remarkOn(fault: Fault, { unattended, firstFailing }: Overview): string[] {
   if (fault === "overdue" && unattended.count > 0) return [unattendedHint(unattended.names, unattended.count)];
-  const reason = [...(fault === "failing" && firstFailing && reasonOf(firstFailing)) || ""];
-  if (reason.length === 0) return [];
-  return [
-    `${firstFailing!.name}: ${reason.slice(0, REASON_LENGTH).join("")}${reason.length > REASON_LENGTH ? "…" : ""}`,
-  ];
+  if (fault !== "failing" || firstFailing === undefined) return [];
+  const reason = [...reasonOf(firstFailing) ?? ""];
+  const shown = reason.slice(0, REASON_LENGTH).join("") + (reason.length > REASON_LENGTH ? "…" : "");
+  return shown === "" ? [] : [`${firstFailing.name}: ${shown}`];
 }
 
 function overviewProblems(overview: Overview): Problem[] {
