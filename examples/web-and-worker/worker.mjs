@@ -11,7 +11,7 @@ await democracy.whileLeading(async ({ token, signal }) => {
     console.log(`Relaying the outbox on ${democracy.id} under token ${token}`);
     for (const message of await unsentMessages()) {
       if (signal.aborted) return;
-      // One bad message must not end the lead: see "When the work throws" in docs/leading.md.
+      // One bad message must not end the lead: see "When the work throws" in docs/start/leading.md.
       await send(message).catch((error) => console.error(`Cannot send ${message}:`, error));
     }
     await sleep(1000, undefined, { signal });

@@ -1,7 +1,7 @@
 import { Democracy } from "../../mod.ts";
 import { docBlock } from "../../support/harness/doc_pages.ts";
 
-Deno.test("a member leads with the discovery of docs/fixed-voters.md", async () => {
+Deno.test("a member leads with the discovery of docs/setups/fixed-voters.md", async () => {
   const text = await docBlock("ts", "// Pass the result as");
   const { registryPeers } = await import(`data:application/typescript,${encodeURIComponent(text)}`);
   const peers = registryPeers(() => Promise.resolve([democracy.source]));

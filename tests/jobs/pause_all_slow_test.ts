@@ -1,4 +1,4 @@
-/** The script of docs/operating-jobs.md that pauses all schedules, in virtual time. */
+/** The script of docs/operating/operating-jobs.md that pauses all schedules, in virtual time. */
 
 import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
 import * as fs from "node:fs";

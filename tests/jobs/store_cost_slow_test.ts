@@ -1,4 +1,4 @@
-/** Holds the figures of docs/stores.md, in virtual time. */
+/** Holds the figures of docs/setups/stores.md, in virtual time. */
 
 import { assert, assertAlmostEquals, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
 import { jobAdmin, jobsOf, schedule } from "../../src/jobs/mod.ts";

@@ -55,7 +55,7 @@ await ifFull(toolTest)(PROMTOOL, "the alerts fire alike with the names of OpenTe
 });
 
 Deno.test("the manual lists the names that OpenTelemetry's exporter spells differently", async () => {
-  const page = await Deno.readTextFile(`${ROOT}/docs/metrics.md`);
+  const page = await Deno.readTextFile(`${ROOT}/docs/operating/metrics.md`);
   const rows = page.matchAll(/^\| `(democracy_\w+)` +\| `(democracy_\w+)` +\|$/gmu);
   assertEquals(new Map(Array.from(rows, ([, name, other]) => [name!, other!])), respellings(await scrapes()));
 });
@@ -132,7 +132,7 @@ Deno.test("the documented alerts query exported metrics, and each has a scenario
   const tests = [STORIES, PAUSE_STORIES].flatMap((file) => (parse(Deno.readTextFileSync(file)) as Stories).tests);
   const told = tests.flatMap(({ alert_rule_test }) => alert_rule_test);
   const rendered = Object.values(await scrapes()).join("");
-  const page = await Deno.readTextFile(`${ROOT}/docs/metrics.md`);
+  const page = await Deno.readTextFile(`${ROOT}/docs/operating/metrics.md`);
   for (const { alert, expr } of group.rules) {
     for (const [name] of expr.matchAll(/\bdemocracy_\w+\b(?!:)/gu)) {
       assert(rendered.includes(`\n${name}{`) || rendered.includes(`${name}="`), name);
@@ -143,7 +143,7 @@ Deno.test("the documented alerts query exported metrics, and each has a scenario
       }
     }
     if (alert === undefined) continue;
-    assert(page.includes(`\`${alert.replace("Democracy", "")}\``), `docs/metrics.md should list ${alert}`);
+    assert(page.includes(`\`${alert.replace("Democracy", "")}\``), `docs/operating/metrics.md should list ${alert}`);
     const stories = told.filter(({ alertname }) => alertname === alert);
     assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length > 0).length, 0, `${alert} fires`);
     assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length === 0).length, 0, `${alert} is silent`);

@@ -22,7 +22,7 @@ for (const hasManifest of [false, true]) {
     using project = new DenoProject();
     await project.create({ hasManifest });
     project.configure(LINK);
-    if (hasManifest) project.configure(`{ ${spanLike("docs/installing.md", '"nodeModulesDir":')} }`);
+    if (hasManifest) project.configure(`{ ${spanLike("docs/reference/installing.md", '"nodeModulesDir":')} }`);
     await project.assertWorks();
 
     await t.step("the README's member.mjs has the permissions that it needs", async () => {
@@ -32,7 +32,7 @@ for (const hasManifest of [false, true]) {
     });
     await t.step("a store finds its driver", async () => {
       await project.deno("add npm:pg@8");
-      if (hasManifest) project.configure(`{ "imports": { ${spanLike("docs/installing.md", '"pg":')} } }`);
+      if (hasManifest) project.configure(`{ "imports": { ${spanLike("docs/reference/installing.md", '"pg":')} } }`);
       await project.assertLoadsDriver();
     });
   });
@@ -62,7 +62,7 @@ for (const hasManifest of [false, true]) {
     });
     await t.step("the listener of threads.md compiles, also with typed posts", async () => {
       const text = await docBlock("js", "import { BroadcastChannel }");
-      const typed = text.replace("Object(event)", spanLike("docs/threads.md", "event as"));
+      const typed = text.replace("Object(event)", spanLike("docs/guides/threads.md", "event as"));
       project.write("plain.ts", text);
       project.write("typed.ts", `import type { BroadcastPost } from "@polis/democracy";\n${typed}`);
       await project.deno("check plain.ts typed.ts");

@@ -1,4 +1,4 @@
-/** Installs the package with npm, in each way that docs/installing.md gives. */
+/** Installs the package with npm, in each way that docs/reference/installing.md gives. */
 
 import config from "../../deno.json" with { type: "json" };
 import { commandsLike } from "../../support/harness/doc_pages.ts";

@@ -80,7 +80,7 @@ export async function holdInstalls(t: Deno.TestContext, clone: Folder, npm: stri
   let packed: string[] = [];
   await t.step(`${name} packs and installs the tarball`, async () => {
     const first = (await docBlocks()).find(({ path, text }) =>
-      path === "docs/installing.md" && /build:npm/u.test(text)
+      path === "docs/reference/installing.md" && /build:npm/u.test(text)
     );
     const [build, command] = first!.text.split("\n");
     await run(build!, clone, tools);

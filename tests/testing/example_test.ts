@@ -1,4 +1,4 @@
-// Registers the Deno test of docs/testing.md as it stands.
+// Registers the Deno test of docs/guides/testing.md as it stands.
 import { pathToFileURL } from "node:url";
 import { writeExamples } from "../examples.ts";
 

@@ -143,7 +143,7 @@ await serverTest([], "denoKv: a newcomer with another database warns, if it hear
   }
 });
 
-await serverTest([], "docs/deno-kv.md: the programs lead", async () => {
+await serverTest([], "docs/setups/deno-kv.md: the programs lead", async () => {
   await using store = await DENO_KV_FILE.start();
   const examples = [
     await docBlock("js", 'import { denoKv } from "@polis/democracy/witness"; // run Deno'),

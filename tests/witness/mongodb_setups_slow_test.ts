@@ -127,7 +127,7 @@ await serverTest(["mongodb"], "mongodb: crashes and programs on a standalone ser
     assertEquals(await outputOf(program, server.url), "stored\n");
   });
 
-  await t.step("the programs of docs/mongodb.md lead", async () => {
+  await t.step("the programs of docs/setups/mongodb.md lead", async () => {
     const byUrl = await docBlock("js", 'import { mongodb } from "@polis/democracy/witness";');
     const byClient = await docBlock("js", 'import { MongoClient } from "mongodb";');
     for (const example of [byUrl, byClient]) {

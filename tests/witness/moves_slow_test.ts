@@ -1,4 +1,4 @@
-/** Moves a store with the commands of docs/backups.md, while the replicas run. */
+/** Moves a store with the commands of docs/operating/backups.md, while the replicas run. */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { capture } from "../../support/base/process.ts";
@@ -80,7 +80,7 @@ await serverTest(["postgres"], "the application's tables work after the manual's
     await administer(NEW_URL, "DROP SCHEMA public");
     await run('pg_dump "$OLD_URL" --schema=public --schema=_democracy | psql "$NEW_URL" --set ON_ERROR_STOP=1');
     await assertRejects(() => insert(NEW_URL), Error, "does not exist");
-    await administer(NEW_URL, /`(GRANT USAGE .*?)`/su.exec((await readPages()).get("docs/backups.md"))[1]);
+    await administer(NEW_URL, /`(GRANT USAGE .*?)`/su.exec((await readPages()).get("docs/operating/backups.md"))[1]);
     assertEquals(await insert(NEW_URL), [1]);
   });
 

@@ -26,7 +26,7 @@ const SERVERS = {
       "CREATE USER limited IDENTIFIED BY 'other'; SET GLOBAL max_password_errors = 30",
   },
 };
-const manual = await Deno.readTextFile(`${ROOT}/docs/mysql.md`);
+const manual = await Deno.readTextFile(`${ROOT}/docs/setups/mysql.md`);
 const lack = await reasonAgainst();
 
 /** Writes the server's hosts file and two self-signed certificates, and returns the options that start it with them. */

@@ -1,4 +1,4 @@
-/** Runs `examples/postgres`, the service of docs/production.md, against a real Postgres. */
+/** Runs `examples/postgres`, the service of docs/start/production.md, against a real Postgres. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { once } from "node:events";
@@ -73,7 +73,7 @@ class Replica extends Child {
   }
 }
 
-await serverTest(["postgres"], "docs/production.md: the service migrates, hands over and fences", async () => {
+await serverTest(["postgres"], "docs/start/production.md: the service migrates, hands over and fences", async () => {
   using folder = temporaryFolder();
   const { cwd } = folder;
   copyExample("postgres", cwd);

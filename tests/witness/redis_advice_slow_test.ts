@@ -1,4 +1,4 @@
-/** Does what the warnings about Redis and docs/redis.md say, on a server that has the application's data too. */
+/** Does what the warnings about Redis and docs/setups/redis.md say, on a server that has the application's data too. */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Redis } from "npm:ioredis@6";

@@ -236,7 +236,7 @@ await serverTest(["minio"], "s3: SDK versions and the documentation", async (t) 
     assertEquals(await direct.read("kept", NEVER), "text");
   });
 
-  await t.step("the programs of docs/s3.md lead, and end by themselves", async () => {
+  await t.step("the programs of docs/setups/s3.md lead, and end by themselves", async () => {
     const byUrl = await docBlock("js", 'import { s3 } from "@polis/democracy/witness"; // npm install');
     const byClient = await docBlock("js", 'import { S3Client } from "@aws-sdk/client-s3";');
     const endpoint = `http://127.0.0.1:${server.port}`;

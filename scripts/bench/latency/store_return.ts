@@ -15,7 +15,7 @@ import { MEMBER } from "../schedules/trial.ts";
 
 /** In ms. Each ends in another phase of the member's backoff. */
 const OUTAGES = [30_000, 5000, 45_000];
-/** What `docs/stores.md` promises, in seconds. */
+/** What `docs/setups/stores.md` promises, in seconds. */
 const PROMISED = 12;
 /** When a wait is given up, in ms. */
 const MAX_WAIT = 60_000;

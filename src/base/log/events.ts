@@ -24,7 +24,7 @@ export type Subject =
   | "state-file"
   | "witness";
 
-/** The `event` field of a log line. `docs/logging.md` explains each value. */
+/** The `event` field of a log line. `docs/operating/logging.md` explains each value. */
 export type LogEvent =
   | `${Subject}-${"failed" | "recovered"}`
   | "joined"

@@ -1,6 +1,6 @@
 /**
  * The moves of a random walk: link changes, restarts, reconfigurations, resignations, term increases and failing work. All stay
- * within what docs/fixed-voters.md gives as safe.
+ * within what docs/setups/fixed-voters.md gives as safe.
  *
  * @module
  */

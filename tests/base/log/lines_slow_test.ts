@@ -212,7 +212,7 @@ Deno.test("a recorded error keeps its causes", () => {
 
 Deno.test("the manual lists every event", async () => {
   const read = (path) => Deno.readTextFile(new URL(`../../../${path}`, import.meta.url));
-  const [source, page] = await Promise.all([read("src/base/log/events.ts"), read("docs/logging.md")]);
+  const [source, page] = await Promise.all([read("src/base/log/events.ts"), read("docs/operating/logging.md")]);
   const names = [...source.matchAll(/^ {2}\| "(.+)"/gmu)].map(([, name]) => name);
   assert(names.length > 30);
   assertEquals(names.filter((name) => !page.includes(`\`${name}\``)), []);

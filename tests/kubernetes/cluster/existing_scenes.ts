@@ -1,5 +1,5 @@
 /**
- * Adds the election to a running Deployment with an ordinary Service, by the text of docs/kubernetes.md.
+ * Adds the election to a running Deployment with an ordinary Service, by the text of docs/kubernetes/kubernetes.md.
  * No test runs Helm.
  *
  * @module

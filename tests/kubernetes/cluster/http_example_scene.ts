@@ -1,5 +1,5 @@
 /**
- * Deploys the unchanged examples/http with the commands of docs/http.md, and judges it as its clients would.
+ * Deploys the unchanged examples/http with the commands of docs/guides/http.md, and judges it as its clients would.
  *
  * @module
  */

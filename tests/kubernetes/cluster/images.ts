@@ -1,6 +1,6 @@
 /**
- * Builds the cluster's images. The application is the program in docs/kubernetes.md, with the packed npm package.
- * The documented `docker build` commands run with buildah, on base images made from this machine's programs.
+ * Builds the cluster's images. The application is the program in docs/kubernetes/kubernetes.md, with the packed npm
+ * package. The documented `docker build` commands run with buildah, on base images made from this machine's programs.
  *
  * @module
  */
@@ -145,7 +145,7 @@ async function installHttpExample(folder: string, cache: string): Promise<string
   return `cd ${clone}/../orders\n${buildAndPush.trimEnd()} docker-archive:${folder}/orders.tar:${IMAGES.orders}`;
 }
 
-/** Writes a server for each runtime, from the member of docs/http.md, `orders.mjs` and the documented drain. */
+/** Writes a server for each runtime, from the member of docs/guides/http.md, `orders.mjs` and the documented drain. */
 async function writeServers(folder: string): Promise<void> {
   await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/orders.mjs`, `${folder}/orders.mjs`);
   const member = (await docBlock("js", "// democracy.mjs")).replace("new Democracy(", "sampled(");

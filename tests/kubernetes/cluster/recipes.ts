@@ -16,7 +16,7 @@ import { eventually } from "./eventually.ts";
 import { PAUSE } from "./node.ts";
 import { TIMEOUT } from "./timing.ts";
 
-/** Follows docs/kubernetes.md from an empty namespace to a rolling restart. */
+/** Follows docs/kubernetes/kubernetes.md from an empty namespace to a rolling restart. */
 export async function walkThrough(app: Application): Promise<void> {
   await app.shell(await docBlock("sh", "kubectl create secret generic app-secret --from-literal"));
   const { token } = await app.leader();

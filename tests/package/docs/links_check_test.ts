@@ -33,19 +33,21 @@ Deno.test("the table of contents links to every page", async () => {
   assertEquals(pages.filter((path) => !read(contents).includes(`](${path}`)), [], "these pages have no link");
 });
 
-Deno.test("each users' page begins with a link to the table of contents, and with its group there", () => {
-  for (const section of read("docs/README.md").split("\n## ").slice(1)) {
-    const line = `[Manual](README.md) › ${section.split("\n")[0]}`;
-    for (const [, page] of section.matchAll(/\]\(([\w-]+\.md)\)/gu)) {
-      assertEquals(read(`docs/${page}`).split("\n\n")[1], line, `put this line under the title of docs/${page}`);
-    }
+Deno.test("each users' page begins with a link to the table of contents, and with its group there", async () => {
+  const groups = read("docs/README.md").split("\n## ").slice(1);
+  const pages = (await pagePaths()).filter((path) => /^docs\/(?!README|internals\/)/u.test(path));
+  assert(pages.length > 0);
+  for (const path of pages) {
+    const group = groups.find((text) => text.includes(`](${relative("docs", path)})`))?.split("\n")[0];
+    const line = `[Manual](../README.md) › ${group}`;
+    assertEquals(read(path).split("\n\n")[1], line, `put this line under the title of ${path}`);
   }
 });
 
 /** What the messages of released programs tell their reader to look up. A release cannot change, so these must stay. */
 const PRINTED_TARGETS = [
-  { path: "docs/options.md", text: "\n## A blocked main thread\n" },
-  { path: "docs/options.md", text: "\n| `stallTimeout` " },
+  { path: "docs/reference/options.md", text: "\n## A blocked main thread\n" },
+  { path: "docs/reference/options.md", text: "\n| `stallTimeout` " },
   { path: "README.md", text: '"replace this with a random string"' },
 ];
 

@@ -39,19 +39,19 @@ const MOMENTS = {
   "during the migration": [(network, done) => network.until(() => done.length > 0), ["migrates", "has migrated"]],
 };
 for (const [name, [moment, done]] of Object.entries(MOMENTS)) {
-  Deno.test(`the start-up of docs/shutdown.md survives a close ${name}, and only with its catch`, async () => {
+  Deno.test(`the start-up of docs/start/shutdown.md survives a close ${name}, and only with its catch`, async () => {
     assertEquals(await closedAt(START, moment), [...done, "ends"]);
     const uncaught = await closedAt(START.replace("!(error instanceof ClosedError)", "true"), moment);
     assertEquals(uncaught, [...done, "ClosedError"]);
   });
 }
 
-Deno.test("the start-up of docs/shutdown.md migrates, and then starts its shards", async () => {
+Deno.test("the start-up of docs/start/shutdown.md migrates, and then starts its shards", async () => {
   const done = await closedAt(START, (network) => network.advance(20_000));
   assertEquals(done, ["migrates", "has migrated", "ends", "orders-0", "orders-1"]);
 });
 
-Deno.test("the start-up of docs/shutdown.md lets a running job finish before a failed migration ends it", async () => {
+Deno.test("the start-up of docs/start/shutdown.md lets a running job finish before a failed migration ends it", async () => {
   const text = START.replace("0 3 * * *", "@every 10s");
   const done = await closedAt(text, (network, done) => network.until(() => done.includes("JobError")), true);
   assertEquals(done, ["migrates", "migrates", "migrates", "has reported", "JobError"]);

@@ -1,4 +1,7 @@
-/** The hook of docs/failed-work.md that ends the process, beside main code that exits once the member has closed. */
+/**
+ * The hook of docs/reference/failed-work.md that ends the process, beside main code that exits once the member has
+ * closed.
+ */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { pathToFileURL } from "node:url";

@@ -1,4 +1,4 @@
-/** Runs the programs of docs/http.md as two replicas of one service, with the packed package. */
+/** Runs the programs of docs/guides/http.md as two replicas of one service, with the packed package. */
 
 import { assertEquals } from "@std/assert";
 import { docBlock } from "../../../support/harness/doc_pages.ts";

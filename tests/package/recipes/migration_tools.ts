@@ -76,7 +76,7 @@ const TOOLS = {
 
 /** Returns the rows of a page's table, one for each version. */
 async function rowsOf(store) {
-  const page = await Deno.readTextFile(`${ROOT}/docs/${store}.md`);
+  const page = await Deno.readTextFile(`${ROOT}/docs/setups/${store}.md`);
   const table = /^\| Tool .*\n.*\n((?:\|.*\n)+)/mu.exec(page);
   assert(table, `${store}.md should have a table of tools`);
   const spans = (cell) => [...cell.matchAll(/`(.*?)`/gu)].map(([, code]) => code);

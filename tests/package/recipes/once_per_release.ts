@@ -1,4 +1,4 @@
-/** The function of docs/recipes.md for work at each release. */
+/** The function of docs/guides/recipes.md for work at each release. */
 
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 

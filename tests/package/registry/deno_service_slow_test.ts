@@ -1,4 +1,6 @@
-/** Runs `examples/deno` with the package from JSR, and with the fixed voters and permissions of docs/deno.md. */
+/**
+ * Runs `examples/deno` with the package from JSR, and with the fixed voters and permissions of docs/frameworks/deno.md.
+ */
 
 import { assertEquals, assertMatch } from "@std/assert";
 import config from "../../../deno.json" with { type: "json" };

@@ -14,7 +14,7 @@ Deno.test("each release has a version of its own, and so has the next", () => {
 Deno.test("the changelog begins with the next version, and the page on upgrading names the last release", () => {
   const sections = Deno.readTextFileSync(`${ROOT}/CHANGELOG.md`).match(/(?<=^## \[)[^\]]+/gmu)!;
   assertEquals(sections.slice(0, 2), [config.version, LAST_RELEASE.version]);
-  const page = Deno.readTextFileSync(`${ROOT}/docs/upgrading.md`);
+  const page = Deno.readTextFileSync(`${ROOT}/docs/operating/upgrading.md`);
   assertMatch(
     page,
     new RegExp(`last release is ${LAST_RELEASE.version}, the commit\\s\`${LAST_RELEASE.commit}\``, "u"),

@@ -1,4 +1,4 @@
-/** Makes each change of the table in docs/changes.md to a running service, in virtual time. */
+/** Makes each change of the table in docs/operating/changes.md to a running service, in virtual time. */
 
 import { assert, assertEquals, assertGreater, assertLess, assertNotEquals } from "@std/assert";
 import { readPages } from "../../../support/harness/doc_pages.ts";
@@ -235,7 +235,7 @@ const UNSAFE = {
   },
 };
 
-const [, table] = (await readPages()).get("docs/changes.md").split(/\n\n(?=\|)/u);
+const [, table] = (await readPages()).get("docs/operating/changes.md").split(/\n\n(?=\|)/u);
 const rows = table.split("\n\n")[0].split("\n").slice(2).map((line) => line.split("|").map((cell) => cell.trim()));
 
 for (const [verdict, scenes] of [["Safe", SAFE], ["**No**", UNSAFE]]) {

@@ -6,7 +6,7 @@ import { cellsIn, figuresOf, roundSeconds, TABLE_FILE } from "./table.ts";
 
 const pages = await readPages();
 const cells = cellsIn(await Deno.readTextFile(TABLE_FILE));
-const [CHOOSING, README] = ["docs/choosing.md", "README.md"];
+const [CHOOSING, README] = ["docs/start/choosing.md", "README.md"];
 
 /** Columns of the table: those that can have the long outage, those that cannot, and all with a store or Lease. */
 const SETTLED = ["ab", "aab", "abc", "aabb", "abcde", "ten", "Postgres"];
@@ -109,7 +109,7 @@ Deno.test("the manual says how long the leader stays without its store, before a
   const fits = (time, kind) => roundSeconds(180 - parseFloat(time)) === worst[kind];
   const hasBoth = (times) => times.slice(1).some((long, at) => fits(times[at], 0) && fits(long, 1));
   assert(
-    [CHOOSING, "docs/stores.md"].flatMap(passagesOf).map(timesIn).some(hasBoth),
+    [CHOOSING, "docs/setups/stores.md"].flatMap(passagesOf).map(timesIn).some(hasBoth),
     `choosing.md or stores.md should give about ${180 - worst[0]} s, and then about ${180 - worst[1]} s`,
   );
 });

@@ -158,7 +158,7 @@ describe("package", () => {
 
   it("ships the manual, and its links resolve", async () => {
     const paths = await files(/./);
-    assert.ok(paths.includes("docs/options.md"), "the package should have the manual");
+    assert.ok(paths.includes("docs/reference/options.md"), "the package should have the manual");
     assert.deepEqual(brokenLinks(paths, (path) => readFileSync(join(root, path), "utf8")), []);
   });
 

@@ -1,4 +1,4 @@
-// Runs programs of the packaged README and of docs/local.md, each in three processes.
+// Runs programs of the packaged README and of docs/setups/local.md, each in three processes.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -60,7 +60,7 @@ it("the program of local.md: one of three works, and another after it", async ()
   const home = await mkdtemp(`${tmpdir()}/democracy-`);
   const programs = [];
   try {
-    const file = await saveProgram("docs/local.md", "import ", "invoices.mjs");
+    const file = await saveProgram("docs/setups/local.md", "import ", "invoices.mjs");
     while (programs.length < 3) programs.push(new Program([file], { HOME: home }));
     // A leader that dies before the others have become voters leaves a wait, with a warning.
     await until(() => programs.every(({ stdout }) => stdout.startsWith("I am here")), "all to start");

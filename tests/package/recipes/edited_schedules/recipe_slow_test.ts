@@ -1,4 +1,4 @@
-/** The recipe of docs/edited-schedules.md, on Postgres with three replicas. */
+/** The recipe of docs/guides/edited-schedules.md, on Postgres with three replicas. */
 
 import { assert, assertEquals, assertNotEquals, assertRejects } from "@std/assert";
 import pg from "npm:pg@8";

@@ -1,4 +1,4 @@
-/** Makes the mistakes that docs/http-servers.md warns of, in the snippets that need no build. */
+/** Makes the mistakes that docs/guides/http-servers.md warns of, in the snippets that need no build. */
 
 import { assertEquals } from "@std/assert";
 import { PACKAGES, startSnippet } from "./middleware.ts";
@@ -14,7 +14,7 @@ const HONO_WITH_COOKIES = `import { setCookie } from "hono/cookie";
   };
   const app = new Hono().use(cors());`;
 
-Deno.test("the mistakes of docs/http-servers.md show only through a follower", async (t) => {
+Deno.test("the mistakes of docs/guides/http-servers.md show only through a follower", async (t) => {
   await using service = new Service();
   await service.prepare(PACKAGES);
   const start = (name, ...changes) => startSnippet(service, name, ...changes);

@@ -6,7 +6,7 @@ import { PACKAGES, SNIPPETS, startSnippet, WITH_MIDDLEWARE, writeSnippet } from 
 import { assertDrains, assertExits, assertForwards, assertUsual } from "./scenes.ts";
 import { ORIGIN, Service } from "./service.ts";
 
-Deno.test("the snippets of docs/http-servers.md forward and drain", async (t) => {
+Deno.test("the snippets of docs/guides/http-servers.md forward and drain", async (t) => {
   await using service = new Service();
   await service.prepare(PACKAGES);
   for (const [name, { cookies = [] }] of sampleOf(SNIPPETS, "Express", "Hono")) {

@@ -49,7 +49,7 @@ const MODULE = `// app.module.ts
   }`;
 const MAIN = "dist/server_nest.js";
 
-Deno.test("the NestJS snippet of docs/http-servers.md", async (t) => {
+Deno.test("the NestJS snippet of docs/guides/http-servers.md", async (t) => {
   await using service = new Service();
   const { dependencies } = JSON.parse(readExample("nestjs/package.json"));
   const packages = Object.entries(dependencies).map((each) => each.join("@"));

@@ -13,7 +13,7 @@ import {
 } from "./scenes.ts";
 import { GATED, ORIGIN, Service } from "./service.ts";
 
-Deno.test("the Next.js snippets of docs/http-servers.md", async (t) => {
+Deno.test("the Next.js snippets of docs/guides/http-servers.md", async (t) => {
   await using service = new Service();
   await service.prepare(["next", "react", "react-dom"]);
   service.write("next.config.mjs", readExample("next/next.config.mjs"));

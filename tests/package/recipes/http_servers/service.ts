@@ -1,5 +1,6 @@
 /**
- * Runs a snippet of docs/http-servers.md on several replicas. Only its addresses, its witness and its timing change.
+ * Runs a snippet of docs/guides/http-servers.md on several replicas. Only its addresses, its witness and its timing
+ * change.
  *
  * @module
  */

@@ -5,7 +5,7 @@ import { docBlock, docBlocks, readPages } from "../../../../support/harness/doc_
 import { Project } from "../project.ts";
 import { PACKAGES } from "./middleware.ts";
 
-const PAGE = "docs/http-servers.md";
+const PAGE = "docs/guides/http-servers.md";
 const TYPES = ["node", "express", "cookie-session", "koa", "koa-mount"].map((name) => `@types/${name}`);
 const USER_CODE = `import type { LeadContext } from "@polis/democracy";
   export declare function saveOrder(order: unknown, lead: LeadContext): Promise<{ id: number }>;
@@ -22,7 +22,7 @@ const OPTIONS = {
 
 const typed = (name) => name.replace(/js$/u, "ts");
 
-Deno.test("the snippets of docs/http-servers.md compile strictly, with the types that the page gives", async () => {
+Deno.test("the snippets of docs/guides/http-servers.md compile strictly, with the types that the page gives", async () => {
   await using project = new Project();
   await project.install([...PACKAGES, ...TYPES, "next", "typescript"]);
   const snippets = (await docBlocks()).filter(({ path, language }) => path === PAGE && language === "js");

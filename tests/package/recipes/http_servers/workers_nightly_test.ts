@@ -51,7 +51,7 @@ async function assertDeploys(service, server, replace) {
   assert((await service.order(server)).token > before[0].token, "another worker should lead");
 }
 
-Deno.test("the worker snippet of docs/http-servers.md", async (t) => {
+Deno.test("the worker snippet of docs/guides/http-servers.md", async (t) => {
   await using service = new Service();
   await service.prepare(["express", "pm2", ...USUAL.packages]);
   service.add(PRIMARY);

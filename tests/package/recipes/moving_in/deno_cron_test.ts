@@ -1,4 +1,4 @@
-/** The schedule of docs/moving-in.md that replaces `Deno.cron`, in virtual time. */
+/** The schedule of docs/frameworks/moving-in.md that replaces `Deno.cron`, in virtual time. */
 
 import { assertEquals } from "@std/assert";
 import * as jobs from "../../../../src/jobs/mod.ts";

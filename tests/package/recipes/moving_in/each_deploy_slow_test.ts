@@ -1,4 +1,4 @@
-/** The job of docs/recipes.md that also runs at each deploy, in virtual time. */
+/** The job of docs/guides/recipes.md that also runs at each deploy, in virtual time. */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ClosedError } from "../../../../mod.ts";

@@ -1,5 +1,6 @@
 /**
- * The programs of a service before and after it moves in. The latter are built around the blocks of docs/moving-in.md.
+ * The programs of a service before and after it moves in. The latter are built around the blocks of
+ * docs/frameworks/moving-in.md.
  *
  * @module
  */

@@ -1,4 +1,4 @@
-/** The longer scenes of docs/moving-in.md, and the proof that each fails without its guard. */
+/** The longer scenes of docs/frameworks/moving-in.md, and the proof that each fails without its guard. */
 
 import { assertRejects } from "@std/assert";
 import ts from "typescript";

@@ -1,4 +1,7 @@
-/** The recipes of docs/moving-in.md beside what they replace. NestJS, more replicas and the controls run nightly. */
+/**
+ * The recipes of docs/frameworks/moving-in.md beside what they replace. NestJS, more replicas and the controls run
+ * nightly.
+ */
 
 import { assertStringIncludes } from "@std/assert";
 import { missingServer, startPostgres, startRedis } from "../../../../support/harness/servers.ts";

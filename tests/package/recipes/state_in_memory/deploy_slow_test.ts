@@ -1,4 +1,6 @@
-/** The programs of docs/state-in-memory.md in a rolling deploy. `faults_nightly_test.ts` has crashes and freezes. */
+/**
+ * The programs of docs/guides/state-in-memory.md in a rolling deploy. `faults_nightly_test.ts` has crashes and freezes.
+ */
 
 import { assert, assertEquals } from "@std/assert";
 import { missingServer, startPostgres } from "../../../../support/harness/servers.ts";

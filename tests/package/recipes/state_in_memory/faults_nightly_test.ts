@@ -1,4 +1,7 @@
-/** The programs of docs/state-in-memory.md when an owner crashes or freezes, when connections die, and with a year's data. */
+/**
+ * The programs of docs/guides/state-in-memory.md when an owner crashes or freezes, when connections die, and with a
+ * year's data.
+ */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { once } from "node:events";

@@ -1,6 +1,6 @@
 /**
- * Runs the programs of docs/state-in-memory.md on three replicas, with Postgres. Only their addresses, their witness
- * and their timing change.
+ * Runs the programs of docs/guides/state-in-memory.md on three replicas, with Postgres. Only their addresses, their
+ * witness and their timing change.
  *
  * @module
  */
