@@ -16,7 +16,7 @@ import { UnavailableError } from "../unavailable.ts";
 import { type Database, KV_CONNECT, MARIADB, MINIO, MONGODB, POSTGRES, REDIS } from "./database.ts";
 import { type Leads, QUIET, untilRebalanced } from "./rebalancing.ts";
 
-const PACKAGES = ["pg-boss@12.40.0", "pg", "ioredis", "mysql2", "mongodb", "@aws-sdk/client-s3", "@deno/kv"];
+const PACKAGES = ["pg-boss@12.45.0", "pg", "ioredis", "mysql2", "mongodb", "@aws-sdk/client-s3", "@deno/kv"];
 const MINUTE = 60_000;
 /**
  * The ms that the start and the rebalancing are expected to take, and those from each burst to the next. A runner's last read follows after 7 s at most.
