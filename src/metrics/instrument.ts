@@ -28,7 +28,7 @@ export interface InstrumentOptions {
   /**
    * The OpenTelemetry `MeterProvider` to use.
    *
-   * @default The global provider, which must already be registered
+   * @default The global provider, which any version 1 of `@opentelemetry/api` must already have registered
    */
   readonly meterProvider?: { getMeter(name: string): object };
   /**
