@@ -24,7 +24,10 @@ export type Subject =
   | "state-file"
   | "witness";
 
-/** The `event` field of a log line. `docs/operating/logging.md` explains each value. */
+/**
+ * The `event` field of a log line. `docs/operating/logging.md` explains each value. A healthy start, deploy or stop
+ * must log no `-failed`, even if the store takes 300 ms to respond.
+ */
 export type LogEvent =
   | `${Subject}-${"failed" | "recovered"}`
   | "joined"
