@@ -68,7 +68,8 @@ export interface Election {
   /**
    * Runs `work` each time this member becomes leader.
    *
-   * @param work Receives the fencing token and a signal that aborts when leadership is lost. It may return its clean-up.
+   * @param work Receives the fencing token and a signal that aborts when leadership is lost. It may return its
+   *   clean-up.
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
    * @returns A promise that resolves once `work` has finished, after `signal` has aborted or a close has begun. The
    *   close is still under way then, so await `close()` before you end your store's client or the process.
@@ -77,7 +78,8 @@ export interface Election {
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void>;
   /**
-   * Hands leadership to the next-ranked member, or to the member named by `to`.
+   * Hands leadership to a peer, or to the member named by `to`. Peers with work go first, and rank decides among
+   * equals.
    *
    * @param options `to` is the id of the next leader.
    * @returns A promise that resolves once the peers have been notified.
