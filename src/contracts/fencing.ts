@@ -39,8 +39,8 @@ export interface MintRequest {
  */
 export interface Fencing {
   /**
-   * How long `mint` may take, in ms. A member whose last mint has failed leads only if no other member can. While that
-   * lasts, each failure doubles this time, up to a minute.
+   * How long `mint` may take, in ms. While a member is demoted for a failed mint, each further failure doubles this
+   * time, up to a minute. `kubernetesLease` gives up after its own `timeLimit`, which does not double.
    *
    * @default Five times the member's `timeout`, and at least 5000
    */
@@ -48,6 +48,9 @@ export interface Fencing {
   /**
    * Mints the token of a new leadership. The member does not lead until this resolves. It gives the lead away and backs
    * off if this rejects, or takes longer than `mintTimeout`.
+   *
+   * The member is then demoted for 30 s, or up to eight minutes after repeated failures: it yields to peers with the
+   * same work. In the election of a shard or a job, or if it has no work, it leads only if no other member can.
    *
    * If the token is above the term, the member raises its term and calls `mint` once more. It accepts the second token
    * even if that is above the new term. Peers know only the term, so their `leader().token` may then be lower than the
