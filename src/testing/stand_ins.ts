@@ -1,6 +1,6 @@
 /**
  * Replaces the package's stores with memory in a test. A record with the test's time would make the application skip its
- * jobs.
+ * jobs. A wrapper that spreads one of these stores is replaced too, and any other wrapper is not.
  *
  * @module
  */
