@@ -3,7 +3,8 @@
  * the first would otherwise win every shard before it has heard of the others.
  *
  * The member lists the shards meanwhile, so its peers count it in their placement. An owner of any of the shards ends
- * the wait: this is then no such start, or another member's wait is over.
+ * the wait, even one that is still stopping: this is then no such start, that member lacks the option, or its wait is
+ * over. Names that `update` adds during the wait are held back with the rest.
  *
  * @module
  */
