@@ -15,7 +15,8 @@ export interface JobContext {
    * `timeLimit` and at `cancel`, and the run has then failed. Neither depends on what the work returns.
    *
    * If the work throws, the signal aborts afterwards with an `AbortError`, to stop whatever the work has left running.
-   * After a success it never aborts.
+   * If the store is slow to record the failure, a retry on another member can begin before that abort. After a success
+   * the signal never aborts.
    */
   readonly signal: AbortSignal;
   /**
@@ -26,7 +27,8 @@ export interface JobContext {
    * Reads the lease. With fixed voters, the next run can begin sooner than this says if only just enough of them are
    * running and one of those restarts.
    *
-   * @returns The ms for which no other member can begin this job. Renewals extend it.
+   * @returns The ms for which no other member can begin this job. Renewals extend it. Once it has been 0, the run is
+   * lost.
    */
   remaining(): number;
 }

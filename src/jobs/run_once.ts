@@ -32,6 +32,9 @@ export interface RunOnceOptions extends JobOptions {
  * While an operator has paused the job, the call waits. If this member has a pending call with the same name, the
  * second call shares its result.
  *
+ * A call after a failure gets all its attempts again. But if the last attempt has crashed the only member, the next
+ * call only records that failure, and rejects without running the work.
+ *
  * @param democracy The member.
  * @param name Stands for this work for good, at most 60 bytes.
  * @param work The work. Its result is ignored.
