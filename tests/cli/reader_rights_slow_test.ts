@@ -85,7 +85,7 @@ for (const [kind, start] of [["mysql", startMysql], ["mariadb", startMariadb]]) 
 
 await serverTest(["redis"], "the documented rights suffice for a reader of Redis", async () => {
   await using server = await startRedis();
-  const [, rights] = /`(~democracy:.*?)`/u.exec((await readPages()).get("docs/cli/who-leads.md"));
+  const [, rights] = /`(~democracy:.*?)`/u.exec((await readPages()).get("docs/cli/cli.md"));
   await mustRun("redis-cli", `-p ${server.port} ACL SETUSER monitor on >secret ${rights} +select`.split(" "));
   await using _member = await leaderOn(
     redis(`${server.url}/2`, { proofs: false, driver: await import("npm:ioredis@6") }),
