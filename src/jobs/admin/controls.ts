@@ -46,14 +46,18 @@ export interface JobAdmin {
   trigger(name: string): Promise<void>;
   /**
    * Lets no run begin, unless it is triggered. A run in progress goes on. A firing that has begun gets its further
-   * attempts after `resume`, and the calls of a `runOnce` wait until then.
+   * attempts after `resume`, and the calls of a `runOnce` wait until then, with a warning.
+   *
+   * A run can still begin for 35 s, whatever `poll` is. A member whose copy of the commands is older than that reads
+   * the store first, and starts nothing while that fails.
    *
    * @param name The job's name.
    * @returns A promise that resolves once the command is stored.
    */
   pause(name: string): Promise<void>;
   /**
-   * Ends a pause. The firings that fell into it are not made up.
+   * Ends a pause. The firings that fell into it are not made up, and are logged as skipped only with `catchUp: "all"`.
+   * A waiting `runOnce` goes on within about 4 s.
    *
    * @param name The job's name.
    * @returns A promise that resolves once the command is stored.
@@ -83,7 +87,8 @@ export interface JobAdmin {
   cancel(name: string, run?: { readonly startedAt: number }): Promise<RunInfo>;
   /**
    * Runs a firing that was given up or cancelled again, with all its attempts. It keeps its `at`, so the fence resumes
-   * it. No other firing runs again. While the job is paused, the retry waits.
+   * it. No other firing runs again. While the job is paused, the retry waits. If the firing drops out of the status's
+   * `givenUp` during the call, the call rejects with `mayBeStored`.
    *
    * @param name The schedule's name.
    * @param options `at` chooses one of the status's `givenUp`, as a Date or in ms since the Unix epoch. The default is
