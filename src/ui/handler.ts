@@ -48,7 +48,11 @@ export interface Page {
 
 /**
  * Creates a web page that shows whether anything is wrong with a cluster, its jobs and its members. It has no login, so
- * mount it behind your own.
+ * mount it behind your own. That login must not depend on the URL's query, which the page's own requests leave out. The
+ * page refuses to be shown in a frame.
+ *
+ * All viewers share the handler's reads of the store, which it makes only while a tab is open, and at most every 2 s. A
+ * hidden tab updates only its title, about once a minute.
  *
  * @param source A member, or a cluster's name and store. With a name and a store, the page does not join the
  *   cluster, and so shows no live members.

@@ -15,7 +15,10 @@ export const CHRONICLE_LIMITS = {
   idleTimeout: 60_000,
 } as const;
 
-/** The bounds on what a page reads from the store. */
+/**
+ * The bounds on what a page reads from the store. On a Kubernetes Lease, the list takes one request, and the histories
+ * of all jobs on screen take two more.
+ */
 export const BOARD_LIMITS = {
   /** The shortest time for which the list of jobs is cached. */
   list: 2000,
