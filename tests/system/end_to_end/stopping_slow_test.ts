@@ -193,7 +193,7 @@ Deno.test("the printed pods answer their probes, outlive a failure, finish their
   await assertPodWorks(readExample("kubernetes/main.mjs"));
 });
 
-Deno.test("with the listener of signals.md, member.mjs ends with the server of deno serve, also without an exit", async () => {
+Deno.test("with the listener of frameworks.md, member.mjs ends with the server of deno serve, also without an exit", async () => {
   const addresses = await freeAddresses(1);
   const listener = 'process.on("SIGTERM", () => democracy.close({ graceful: true }).then(() => process.exit()));\n';
   const whole = await memberProgram(addresses) + listener;
