@@ -89,6 +89,10 @@ export interface LeadingOptions extends Pick<WhileLeadingOptions, "backoff"> {
  * its context aborts, or it must return its clean-up. Invalid options fail the bootstrap with a `TypeError` or a
  * `RangeError`. So does a class that two modules list under the same token.
  *
+ * To run the method on several objects on purpose, provide each under a token of its own, or register a dynamic module
+ * so that each object injects different values. A test that replaces those values with one mock must replace the class
+ * too.
+ *
  * @param options The election, and how long the member stays out of it after the method throws, in ms.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.
  */

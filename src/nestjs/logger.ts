@@ -37,7 +37,8 @@ export interface NestLoggerService {
 
 /**
  * Adapts a logger of NestJS for the option `logger`. Each line of the member becomes one entry, whose message ends with
- * the stack of the line's error. Fields such as `event` are left out.
+ * the stack of the line's error. Fields such as `event` are left out. Nest prints the level `debug` too, unless you
+ * turn it off.
  *
  * @param logger The logger, such as `new Logger("Jobs")`.
  * @returns The value for the option `logger`.
