@@ -1,5 +1,12 @@
 /**
- * The worker's entry point.
+ * The worker's entry point. The npm package embeds it, so import it only in these cases:
+ *
+ * - To use `deno bundle` on the JSR package, write a `worker.ts` that imports this module, and add it as a second entry
+ *   point. Give the member `workerUrl: new URL("./worker.js", import.meta.url)`.
+ * - To make esbuild write the worker as a separate file, add the entry point `democracy-worker=@polis/democracy/worker`
+ *   and the flag `--out-extension:.js=.mjs`.
+ * - A preload that shifts `Date` must run in the worker too. Write a JavaScript module that imports the preload and
+ *   then this module, and give its URL as `workerUrl`.
  *
  * @module
  */
