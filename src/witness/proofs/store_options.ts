@@ -20,7 +20,9 @@ export interface StoreOptions {
   readonly proofs?: boolean;
   /**
    * The directory for the sockets or locked files of `proofs`. It is created if it is missing. It must be on a local
-   * file system, and no other user may own it or write to it.
+   * file system, and no other user may own it or write to it. A Linux container that restarts in place usually finds
+   * its files again, but a new one needs a volume. They are in the subdirectory `stores`, which is safe to delete. Keep
+   * the rest, which can hold the records of `local()`.
    *
    * @default ".local/state/democracy" in the user's home directory
    */
