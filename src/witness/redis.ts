@@ -24,7 +24,8 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client
  * to four under load. They close after the last member. Await the member's `close()` before you close a client.
  *
  * A URL takes the parameters `user`, `password`, `db`, `family`, `sslmode` and `sslrootcert`. Others that may concern
- * TLS, a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored.
+ * TLS, a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored. A URL may
+ * also begin with `valkey://` or `valkeys://`.
  *
  * @param client A `redis://` or `rediss://` URL, or a client of the package `ioredis`, or of `redis` from version 4 on.
  * A client may still be connecting. The type allows `undefined` so that you can pass an environment variable.
