@@ -22,9 +22,10 @@ export type { DenoKvAtomic, DenoKvClient } from "./deno_kv/client.ts";
  * container, or a database in memory, each replica elects its own leader. The member warns where it can see that, and
  * it sees more of a URL than of an open database.
  *
- * With a URL, it opens the database itself, and closes it after the last member. That takes `--unstable-kv` in Deno,
- * and the package `@deno/kv` in Node. Without them, `ready` rejects with a `WitnessError`. With an open database, await
- * the member's `close()` before you close it.
+ * With a URL, it opens the database itself, and closes it after the last member. It creates a missing file. Deno
+ * needs `--unstable-kv`, or `"unstable": ["kv"]` in `deno.json`, and Node and Bun need the package `@deno/kv`. Without
+ * them, `ready` rejects with a `WitnessError`. Members in all three runtimes can share one database. With an open
+ * database, await the member's `close()` before you close it.
  *
  * @param client An open `Deno.Kv`, that of `@deno/kv`, the path of a file, or the `https://` URL of a KV Connect
  * server, whose token is in the variable `DENO_KV_ACCESS_TOKEN`. A path or URL may follow `denokv:`. The type allows
