@@ -13,6 +13,9 @@
  * Kubernetes and the built-in stores that are given a URL and no `driver` are called from a separate thread during such
  * a block. A call's signal aborts when the member has closed, or after 10 s or one `timeout`, whichever is longer.
  *
+ * A wrapper around a built-in store must pass the signal on unchanged, because it also tells that store what the call
+ * is for. One that both replaces the signal and encodes the texts can keep a leader on a read-only Postgres.
+ *
  * @example A witness for members in one process
  * ```ts
  * import type { Witness } from "@polis/democracy";
@@ -69,7 +72,7 @@ export interface Witness {
    *
    * @param key The member's `cluster`, or a longer key that begins with it.
    * @param signal Aborts when the answer is no longer needed.
-   * @returns The text, or `undefined` if there is none.
+   * @returns The text, or `undefined` if there is none. A member reads `null` as `undefined`.
    * @throws If the store does not answer. The member tries again.
    */
   read(key: string, signal: AbortSignal): Promise<string | undefined>;
