@@ -120,9 +120,13 @@ async function installApplication(folder: string, cache: string): Promise<void> 
   await mustRun(NPM, [...INSTALL, ...lock, `--cache=${cache}`, "./democracy.tgz"], { cwd: folder });
   await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/sample.mjs`, `${folder}/sample.mjs`);
   const program = readExample("kubernetes/main.mjs");
-  const made = "new Democracy(";
-  if (!program.includes(made)) throw new Error(`The documented program should contain ${made}`);
+  const [made, closed] = ["new Democracy(", "democracy.close()"];
+  for (const part of [made, closed]) {
+    if (!program.includes(part)) throw new Error(`The documented program should contain ${part}`);
+  }
   const watched = program.replace(made, '(await import("./sample.mjs")).sampled(')
+    // One image serves all scenes, and the page tells fixed voters to close gracefully.
+    .replace(closed, "democracy.close(process.env.DEMOCRACY_WITNESS ? undefined : { graceful: true })")
     .replace('console.log("I work")', "{}");
   await Deno.writeTextFile(`${folder}/main.mjs`, watched);
   await writeServers(folder);
