@@ -10,6 +10,9 @@ import { type Address, canonicalAddress, isLoopback } from "../base/address.ts";
  * Whether a resolved address is an alias of this member. Debian resolves a machine's own name to 127.0.1.1, and a
  * multihomed machine may resolve it to an address that the member does not advertise. Members on one machine are
  * distinguished by port, or by address if they bind different loopback addresses.
+ *
+ * `local` is empty if the machine's addresses cannot be listed. A member whose name gives another of them then counts
+ * itself twice. That is safe, but in a list of three it needs the votes of both others.
  */
 export function isOwnAddress(host: string, port: number, source: string, local: ReadonlySet<string>): boolean {
   const own = hostOf(source);
