@@ -57,7 +57,10 @@ export interface RunInfo {
   readonly token: number;
   /** `"lost"` means that its runner died or lost its lease. It stays `"running"` until another member notices that. */
   readonly outcome: "running" | "succeeded" | "failed" | "lost";
-  /** The error's message, with `…` where it was cut, or `null`. */
+  /**
+   * The error's message in at most 300 bytes, with `…` where it was cut, or `null`. For a thrown object without a
+   * `message`, it is the contents, with `***` for whatever is named like a password, token or secret.
+   */
   readonly error: string | null;
   /** Set if an operator has cancelled it, or the attempts that would have followed it. */
   readonly isCancelled?: true;
