@@ -5,14 +5,8 @@ import { kubernetes } from "@polis/democracy/kubernetes";
 import { Controller, summary, TIME_LIMIT } from "./controller.mjs";
 import { informer, list, read, reconcile } from "./upstreams.mjs";
 
-const democracy = new Democracy({
-  ...kubernetes(),
-  patience: TIME_LIMIT + 5000,
-});
-democracy.on(
-  "elected",
-  ({ token }) => console.log(`I lead, with token ${token}`),
-);
+const democracy = new Democracy({ ...kubernetes(), patience: TIME_LIMIT + 5000 });
+democracy.on("elected", ({ token }) => console.log(`I lead, with token ${token}`));
 
 createServer(({ url }, response) => {
   response.statusCode = url === "/readyz" && !democracy.isReady() ? 503 : 200;
@@ -33,12 +27,5 @@ function watchAgain(error) {
 informer.on("error", watchAgain);
 watch();
 
-const controller = new Controller(democracy, {
-  informer,
-  list,
-  read,
-  reconcile,
-});
-await democracy.whileLeading((lead) => controller.run(lead), {
-  backoff: { longest: 10_000 },
-});
+const controller = new Controller(democracy, { informer, list, read, reconcile });
+await democracy.whileLeading((lead) => controller.run(lead), { backoff: { longest: 10_000 } });
