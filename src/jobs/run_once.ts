@@ -45,6 +45,7 @@ export interface RunOnceOptions extends JobOptions {
  * schedule has the name.
  * @throws {WitnessError} If the store is that of `local()` on a hosting platform, without `directory`.
  * @throws {ClosedError} As a rejection, if the member's close has begun, and its work and jobs end before the success.
+ * If the work has already begun, the call can reject with that work's error instead.
  *
  * @example
  * ```ts
