@@ -19,7 +19,7 @@ export interface NodeInfo {
   readonly weight: number;
   /** The member's role as seen by the local member. */
   readonly state: "leader" | "citizen";
-  /** Whether the member is willing to lead. */
+  /** Whether the member is willing to lead. Peers also see `false` for a while after `resign()`, and during a close. */
   readonly eligible: boolean;
   /** Whether its vote counts. */
   readonly voter: boolean;
