@@ -54,7 +54,7 @@ export interface Fencing {
    *
    * If the token is above the term, the member raises its term and calls `mint` once more. It accepts the second token
    * even if that is above the new term. Peers know only the term, so their `leader().token` may then be lower than the
-   * leader's own `token`.
+   * leader's own `token`. So take the token for a write only from the work's argument.
    *
    * @param request The leadership that needs a token.
    * @returns The token: a safe integer, at least `request.term`.

@@ -12,7 +12,16 @@ export const FENCE: Checks = new Checks("fence");
 /** Validates a call of `save`. */
 export const SAVE: Checks = new Checks("save");
 
-/** The database has refused a leader or a run, because a later one has committed. Let it end the transaction. */
+/**
+ * The database has refused a leader or a run, because a later one has committed. Let it end the transaction.
+ *
+ * If refusals repeat, two services have the same `cluster` name, or a wrong clock has stored a token from the future.
+ * The log says how to repair the row. If that clock has also made a schedule run its future firings, stop all members
+ * and delete the row instead.
+ *
+ * A firing is also refused if its progress was dropped, as when a restored record makes an old firing run again. It
+ * could repeat its writes, so it cannot be retried. Check its data, finish it by hand, and dismiss it.
+ */
 export class FencedError extends DemocracyError {
   /** The token of the work that was refused. */
   readonly token: number;
