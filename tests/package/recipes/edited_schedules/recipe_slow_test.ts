@@ -129,6 +129,7 @@ const SCENES = {
     assertEquals(await service.dueAt("refused"), undefined);
   },
 
+  // The due time comes from the saving replica's clock. If that is behind, a save can repeat a time that has just run.
   async "an edit of the pattern or the time zone moves the due time"(service) {
     await service.save("edit");
     assertEquals(await service.dueAt("edit"), farAt(9));
@@ -199,6 +200,7 @@ const SCENES = {
     for (const id of ids) assertEquals(await service.dueAt(id), null, id);
   },
 
+  // The rows behind one that is interrupted three times are a minute or more late.
   // `interrupt` shows that attempts are counted. Three real crashes in a row would take most of a minute.
   async "a row gets a third attempt, and is disabled in place of a fourth"(service) {
     await service.addDue(["lost-2"], { attempts: 2 });
