@@ -1,4 +1,7 @@
-/** The recipes for node-cron and `Deno.cron`. The latter fires once a minute at most. */
+/**
+ * The recipes for node-cron and `Deno.cron`. The latter fires once a minute at most. Deno retries a run that throws,
+ * and each attempt asks the coordinator again. The coordinator reads `isLeader()`, so a run does not wait for `settle`.
+ */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { createSocket } from "node:dgram";

@@ -72,6 +72,7 @@ Deno.test("a restart or a rollback within ten releases skips the work, and a rol
   assertEquals(ran.slice(12), [2]);
 });
 
+// A job stays recorded as running if its replica was killed, and then only an operator removes it.
 Deno.test("the current release, a schedule, a paused job, a running job and other tasks stay", async () => {
   const { store, start, admin, deploy, deployAll, names } = service();
   await using old = start();

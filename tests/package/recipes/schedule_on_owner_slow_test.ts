@@ -115,6 +115,8 @@ for (const [name, fault] of Object.entries(FAULTS)) {
   });
 }
 
+// Such a move logs warnings. Nobody runs the schedule while the new owner connects, so a connection that takes longer
+// than the schedule's period needs `catchUp: "all"`.
 Deno.test("a move aborts a running firing", async () => {
   assert((await play(RECIPE, FAULTS["a rolling deploy"])).aborted > 0);
 });

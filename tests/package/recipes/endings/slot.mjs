@@ -1,4 +1,5 @@
 // The recipe for a replication slot, with no more privileges than its page names.
+// If the reader is a superuser, the pool's role must be one too, or Postgres refuses to end the reader's connection.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import process from "node:process";

@@ -1,4 +1,7 @@
-/** The job of docs/guides/recipes.md that also runs at each deploy, in virtual time. */
+/**
+ * The job of docs/guides/recipes.md that also runs at each deploy, in virtual time. A trigger runs even while the job
+ * is paused, so a migration from another scheduler must be finished before the recipe is added.
+ */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ClosedError } from "../../../../mod.ts";
