@@ -1,4 +1,9 @@
-/** Moves a store with the commands of docs/operating/backups.md, while the replicas run. */
+/**
+ * Moves a store with the commands of docs/operating/backups.md, while the replicas run.
+ *
+ * Other moves need a stop, because most blocks of writes let a leader keep its lease by reading. MongoDB's
+ * `setUserWriteBlockMode` does, and probably a `REVOKE` on any database. MySQL's `read_only` stops the leader.
+ */
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { capture } from "../../support/base/process.ts";
