@@ -3,7 +3,6 @@
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { ClosedError } from "../../mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { docBlock } from "../../support/harness/doc_pages.ts";
 import { logged } from "../../support/harness/logged.ts";
 
 const never = () => new Promise(() => {});
@@ -131,11 +130,19 @@ Deno.test("in a fake, stop follows start too", async () => {
   assertEquals([log, shards.owned()], [["end", "stop"], []]);
 });
 
-const WITH_STOP = await docBlock("js", "// A stop that awaits the connection");
 const SHAPES = {
   "returns its clean-up": (member, names, connect) =>
     member.spread(names, { start: ({ name }) => connect(name).then(({ close }) => close) }),
-  "keeps its promise for stop, as in the manual": new Function("democracy", "names", "connect", WITH_STOP),
+  "keeps its promise for stop, as the docstring of stop says": (member, names, connect) => {
+    const consumers = new WeakMap(); // by shard
+    member.spread(names, {
+      async start(shard) {
+        consumers.set(shard, connect(shard.name));
+        await consumers.get(shard);
+      },
+      stop: (shard) => consumers.get(shard).then((consumer) => consumer.close(), () => {}), // start reports a failure
+    });
+  },
 };
 
 for (const [shape, spread] of Object.entries(SHAPES)) {
