@@ -1,6 +1,7 @@
 /**
  * Runs the programs of docs/guides/state-in-memory.md on three replicas, with Postgres. Only their addresses, their
- * witness and their timing change.
+ * witness and their timing change. In Deno, the Hono server's first `clone()` prints a harmless notice about
+ * `request.signal`.
  *
  * @module
  */
