@@ -141,7 +141,7 @@ export function release(socket: Socket): void {
 /**
  * Sets the receive buffer size. In Node this sizes the system's buffer. In Deno it instead sizes the buffer that Deno
  * allocates for every datagram (doubled on Linux). At the default of 64 KiB, Deno spends half its time collecting those
- * buffers.
+ * buffers. The system's buffer stays smaller in Deno, so it loses bursts of large messages sooner than Node.
  */
 function setReceiveBuffer(socket: Socket, longest: number): void {
   const isDeno = "deno" in process.versions;
