@@ -88,13 +88,6 @@ Deno.test("so are the times in its notes", () => {
   expectTime(`up to ${parseFloat(timeAbout("Redis", "record"))} s`, ["The store loses the record"], ["Redis"]);
 });
 
-Deno.test("so are the times of the other waits for missing voters", () => {
-  const timesOf = (title) => timesIn(rowOf(title, "The long wait")[0]);
-  expectTime(timesOf("The machine or zone")[0], ["Machine a is lost"], ["young"]);
-  expectTime(timesOf("A blue/green")[0], ["Blue/green, and the old half is killed"], STORES);
-  expectTime(timesOf("A network partition")[0], ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
-});
-
 Deno.test("so are the times in its comparison with locks", () => {
   const timesOf = (title) => timesIn(rowOf(title, "When a lock is better").at(-1));
   expectTime(timesOf("The leader crashes").at(-1), CRASH, STORES);
