@@ -137,7 +137,8 @@ export class PermissionError extends DemocracyError {
 
 /**
  * The witness cannot be used. Either it holds a record that is damaged, of a newer format or not Democracy's, or the
- * driver for its URL cannot be loaded. Such a record is never overwritten.
+ * driver for its URL cannot be loaded. Such a record is never overwritten. An unusable directory causes this error too.
+ * It can come after `ready` has resolved.
  */
 export class WitnessError extends DemocracyError {
   /**
