@@ -38,7 +38,8 @@ export interface JobAdmin {
   history(name: string): Promise<RunInfo[]>;
   /**
    * Runs a schedule once more, also while it is paused, and never beside another run. Triggers that wait together give
-   * one run, whose `at` is the time of the last.
+   * one run, whose `at` is the time of the last. If an earlier trigger's firing still waits for another attempt, that
+   * firing is given up.
    *
    * @param name The schedule's name.
    * @returns A promise that resolves once the command is stored.
@@ -57,7 +58,7 @@ export interface JobAdmin {
   pause(name: string): Promise<void>;
   /**
    * Ends a pause. The firings that fell into it are not made up, and are logged as skipped only with `catchUp: "all"`.
-   * A waiting `runOnce` goes on within about 4 s.
+   * Those that were missed before it run as `catchUp` says. A waiting `runOnce` goes on within about 4 s.
    *
    * @param name The job's name.
    * @returns A promise that resolves once the command is stored.
@@ -65,10 +66,11 @@ export interface JobAdmin {
   resume(name: string): Promise<void>;
   /**
    * Forgets a job, with its history and its pause. A `runOnce` would run again, and a schedule that a member still
-   * declares starts afresh.
+   * declares starts afresh. If the call rejects with `mayBeStored`, repeat it, because it may be half done.
    *
    * @param name The job's name.
-   * @param options `force` also removes a job that is recorded as running. Use it only if that runner is gone.
+   * @param options `force` also removes a job that is recorded as running. Use it only if that runner is gone. A job
+   * whose runner was killed stays recorded as running forever if no other member declares it.
    * @returns A promise that resolves once the job is removed.
    */
   remove(name: string, options?: { readonly force?: boolean }): Promise<void>;
