@@ -52,7 +52,10 @@ export interface Page {
  * page refuses to be shown in a frame.
  *
  * All viewers share the handler's reads of the store, which it makes only while a tab is open, and at most every 2 s. A
- * hidden tab updates only its title, about once a minute.
+ * hidden tab updates only its title, about once a minute. Up to 64 visible tabs can watch at once.
+ *
+ * If two nginx proxies are chained, give the inner one `proxy_pass_header X-Accel-Buffering;`. Over plain HTTP, the
+ * buttons need a proxy to forward `Host` with its port, as nginx does with `proxy_set_header Host $http_host`.
  *
  * @param source A member, or a cluster's name and store. With a name and a store, the page does not join the
  *   cluster, and so shows no live members.
