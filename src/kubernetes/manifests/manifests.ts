@@ -207,6 +207,7 @@ function workload(options: ManifestOptions): Manifest {
   const template = podTemplate(options, labelsOf(options));
   // With an autoscaler, leave out `replicas`, or each apply would reset the number that the autoscaler has chosen.
   const size = options.maxReplicas === undefined ? { replicas: options.replicas } : {};
+  // With fixed voters, `maxSurge: 100%` would leave the old pods without a majority of their own.
   const maxSurge = options.witness === undefined ? 1 : AT_ONCE;
   if (options.workload === "deployment") {
     return new Deployment({
