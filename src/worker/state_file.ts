@@ -2,6 +2,9 @@
  * The file behind the option `state`: a header line with the format and a CRC-32, then a line of JSON. Each write
  * replaces the whole file atomically, so a crash leaves either the old state or the new one.
  *
+ * A file that was written while several clocks were more than a day ahead must be deleted, because the other members
+ * refuse the terms that it records.
+ *
  * @module
  */
 
