@@ -23,7 +23,7 @@ export interface ScheduledOptions extends Omit<ScheduleOptions, "timezone"> {
   /**
    * The name that identifies this job in the cluster, at most 60 bytes.
    *
-   * @default The names of the class and the method, such as `"ReportService.send"`
+   * @default The names of the class and the method, such as `"ReportService.send"`. A minifier changes those.
    */
   readonly name?: string;
   /**
@@ -64,6 +64,10 @@ export function Scheduled(pattern: string, options: ScheduledOptions = {}): Work
  * succeeded on one of them. The bootstrap fails with a `JobError` if the last attempt fails, or if the store refuses
  * the login or a permission. Invalid arguments fail the bootstrap with a `TypeError` or a `RangeError`.
  *
+ * The methods run one by one: imported modules first, and from top to bottom in a class. They wait while the store is
+ * down. Shards and named elections do not wait for them, so call `spread` or `election` after `await app.listen()` if
+ * that work needs a migration.
+ *
  * @param name Identifies the work in the cluster, at most 60 bytes. Work that has succeeded under a name is not run
  *   again.
  * @param options The retries, the time limit, and where the record is kept.
@@ -88,6 +92,10 @@ export interface LeadingOptions extends Pick<WhileLeadingOptions, "backoff"> {
  * Calls a method each time that this member is elected, as `whileLeading` does. Its work must stop when the signal in
  * its context aborts, or it must return its clean-up. Invalid options fail the bootstrap with a `TypeError` or a
  * `RangeError`. So does a class that two modules list under the same token.
+ *
+ * Each object of the class runs the method. That goes unnoticed if the class has a second token with `useClass`, so use
+ * `useExisting` for an alias. It also goes unnoticed if a module is imported both plainly and with options, or is
+ * registered twice with a new function or client in its options each time.
  *
  * To run the method on several objects on purpose, provide each under a token of its own, or register a dynamic module
  * so that each object injects different values. A test that replaces those values with one mock must replace the class

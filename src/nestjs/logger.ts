@@ -40,6 +40,8 @@ export interface NestLoggerService {
  * the stack of the line's error. Fields such as `event` are left out. Nest prints the level `debug` too, unless you
  * turn it off.
  *
+ * nestjs-pino needs no adapter. Inject its `PinoLogger` in `forRootAsync`, and pass that as `logger`.
+ *
  * @param logger The logger, such as `new Logger("Jobs")`.
  * @returns The value for the option `logger`.
  * @throws {TypeError} If `logger` lacks one of the methods `log`, `warn` and `error`.
