@@ -12,7 +12,10 @@ import { freePort } from "../../../support/harness/servers.ts";
 import { until } from "../../../support/harness/waiting.ts";
 import { startRegistry } from "./registry.ts";
 
-/** The registry on loopback takes the place of JSR, so the real @std/log runs only if this is a file URL. */
+/**
+ * The registry on loopback takes the place of JSR, so the real @std/log runs only if this is a file URL. That package
+ * has left Deno's standard library, but its version 0.224.14 works.
+ */
 const STD_LOG = Deno.env.get("STD_LOG");
 const STAND_IN = `const to = (level: string) => (message: string) => console.log(level, message);
   export const getLogger = () =>
