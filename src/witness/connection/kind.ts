@@ -25,7 +25,8 @@ export interface StoreKind {
   readonly packages: readonly string[];
   /**
    * The driver's `npm:` specifier. The `democracy` command imports it when Deno runs the command straight from a
-   * registry, where there is no project to install a package in.
+   * registry, where there is no project to install a package in. Deno fetches it at its first use, so the command must
+   * run once before a machine goes offline or its lock file is frozen. After `deno compile`, it cannot fetch.
    */
   readonly fetched: string;
   /** Returns the runtime's own driver, if it has one. Throws a WitnessError if that is switched off. */
