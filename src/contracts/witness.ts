@@ -13,6 +13,9 @@
  * Kubernetes and the built-in stores that are given a URL and no `driver` are called from a separate thread during such
  * a block. A call's signal aborts when the member has closed, or after 10 s or one `timeout`, whichever is longer.
  *
+ * Several members can share one witness. If you write a witness on `pg`, give it its own pool, or some of your own
+ * queries may go untraced.
+ *
  * A wrapper around a built-in store must pass the signal on unchanged, because it also tells that store what the call
  * is for. One that both replaces the signal and encodes the texts can keep a leader on a read-only Postgres.
  *

@@ -12,8 +12,9 @@ export interface StoreOptions {
   /**
    * Whether each member leaves a Unix socket or a locked file in `directory`, by which the other processes of its
    * machine can prove that it has ended. They then need not wait for an `outage` after a crash. This needs Linux, macOS
-   * or Windows, and in Deno `--allow-all`. If the runtime or the directory is unsuitable, the member works without
-   * proofs and reports no error.
+   * or Windows, and in Deno `--allow-all`. Under Node's `--permission`, it must read `/proc` and the home directory and
+   * write to `directory`, and on macOS it needs `--allow-child-process`. If the runtime or the directory is unsuitable,
+   * the member works without proofs and reports no error.
    *
    * @default true
    */
@@ -29,7 +30,9 @@ export interface StoreOptions {
   readonly directory?: string;
   /**
    * The imported package that opens the witness's own connection, such as `pg` or `mongodb`. Pass it in a
-   * bundle that runs without `node_modules`, or to choose between two that are installed.
+   * bundle that runs without `node_modules`, or to choose between two that are installed. Such a bundle needs it even
+   * if you pass a client of the package `postgres`. It works only on the main thread, so a blocked main thread then
+   * counts as an outage of the store.
    *
    * @default The first of the store's drivers that is installed
    */
