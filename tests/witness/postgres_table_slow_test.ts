@@ -22,7 +22,7 @@ const VIEW = `CREATE VIEW ${OLD} WITH (security_invoker) AS SELECT * FROM ${OWN}
   GRANT SELECT, INSERT, UPDATE ON ${OLD} TO app`;
 const MOVE = `CREATE SCHEMA _democracy; GRANT USAGE ON SCHEMA _democracy TO app;
   ALTER TABLE ${OLD} SET SCHEMA _democracy; ${VIEW}`;
-const MERGE = await docBlock("sql", "BEGIN;\nINSERT INTO _democracy.democracy_witness");
+const MERGE = `BEGIN; INSERT INTO ${OWN} SELECT * FROM ${OLD} ON CONFLICT DO NOTHING; DROP TABLE ${OLD}; COMMIT;`;
 
 /** `app` may create schemas, `modest` only tables in `public`, and `anon` nothing. */
 const ROLES = "CREATE ROLE app LOGIN; CREATE ROLE modest LOGIN; CREATE ROLE anon LOGIN";
@@ -175,7 +175,7 @@ const CASES: Record<string, (url: string) => Promise<void>> = {
       await assertSplit(() => running[0]!, "both");
       await using anon = await open(asRole(url, "anon"));
       const error = await assertSplit(() => witnessOf(anon), `both ${OWN} and ${OLD}`);
-      assertEquals(remedyOf(error), MERGE.trim().replaceAll("\n", " "));
+      assertEquals(remedyOf(error), MERGE);
       await administer(url, MERGE);
       const texts = await Promise.all(["k", "other", "new"].map((key) => running[0]!.read(key, NEVER)));
       assertEquals(texts, ["v", "old", undefined]);

@@ -16,13 +16,14 @@ import { JOIN } from "../../base/checks.ts";
 export interface TableOptions {
   /**
    * The table's schema, spelled exactly and without quotes. It is created if it is missing. It must be set if the
-   * connection names a schema other than `public`.
+   * connection names a schema other than `public`. Do not name it after a role, or that role's new tables go there.
    *
    * @default "_democracy", or "public" if the table is already there or the role may create no schema
    */
   readonly schema?: string;
   /**
-   * The table's name, spelled exactly and without quotes. It is created if it is missing.
+   * The table's name, spelled exactly and without quotes. It is created if it is missing. To rename a table, stop
+   * every service that uses it, and run `ALTER TABLE`. Otherwise their finished jobs run again.
    *
    * @default "democracy_witness"
    */
