@@ -23,6 +23,10 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client
  * `WitnessError`. With a client, it copies the client's settings. Either way it opens one connection of its own, and up
  * to four under load. They close after the last member. Await the member's `close()` before you close a client.
  *
+ * With the package `redis`, call the client's `connect()` yourself. To copy such a client, the witness needs the
+ * command `CLIENT INFO`, and it cannot copy a Sentinel client of version 5. Call `select()` only before this function:
+ * the witness takes some seconds to notice a later call, and two members can lead meanwhile.
+ *
  * A URL takes the parameters `user`, `password`, `db`, `family`, `sslmode` and `sslrootcert`. Others that may concern
  * TLS, a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored. A URL may
  * also begin with `valkey://` or `valkeys://`.
