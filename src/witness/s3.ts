@@ -38,6 +38,10 @@ export interface S3Options extends StoreOptions {
  * `WitnessError`. With a URL it has a client of its own, which closes after the last member and keeps no idle process
  * alive. With your client, await the member's `close()` before you destroy the client.
  *
+ * In your own client of an SDK older than 3.1123, a failed renewal of credentials can end the process, or never be
+ * retried. If your store refuses the SDK's checksums, give that client `requestChecksumCalculation: "WHEN_REQUIRED"`.
+ * In a bundle, pass `driver` even with a client.
+ *
  * A URL without `region` uses the SDK's. If it has an `endpoint`, it uses `AWS_REGION` or else `us-east-1`, and `auto`
  * for R2.
  *
