@@ -85,7 +85,10 @@ Deno.test("crashes count as attempts", async () => {
   await scene.until(settled(calls));
   assertEquals(runs.length, 3);
   for (const member of scene.members()) {
-    assertMatch(calls[members.indexOf(member)].state.message, /3 times: its runner .* died/);
+    assertMatch(
+      calls[members.indexOf(member)].state.message,
+      /3 times: its runner .* died.*\. The next call, as after a restart, tries again$/,
+    );
   }
 });
 

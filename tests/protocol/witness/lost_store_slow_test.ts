@@ -6,7 +6,7 @@ import { logged } from "../../../support/harness/logged.ts";
 import { fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const OUTAGE = 15 * TIMEOUT;
-const REMEDY = /lost for good, stop all members that still use it/u;
+const REMEDY = /lost for good, stop all members that still use it.*a backup, first stop the members on the new store/u;
 
 for (const [when, sinceLoss] of [["while one still leads", 0], ["after the lead has ended", 2 * OUTAGE]]) {
   for (const listed of ["only running members", "a silent member too"]) {
