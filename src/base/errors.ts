@@ -136,9 +136,9 @@ export class PermissionError extends DemocracyError {
 }
 
 /**
- * The witness cannot be used. Either it holds a record that is damaged, of a newer format or not Democracy's, or the
- * driver for its URL cannot be loaded. Such a record is never overwritten. An unusable directory causes this error too.
- * It can come after `ready` has resolved.
+ * The witness cannot be used: its record is damaged, of a newer format or not Democracy's, the driver for its URL
+ * cannot be loaded, or its directory is unusable. Such a record is never overwritten. The error can also come after
+ * `ready` has resolved.
  */
 export class WitnessError extends DemocracyError {
   /**

@@ -39,7 +39,7 @@ export interface MintRequest {
  */
 export interface Fencing {
   /**
-   * How long `mint` may take, in ms. While a member is demoted for a failed mint, each further failure doubles this
+   * How long `mint` may take, in ms. While a member is demoted for a failed `mint`, each further failure doubles this
    * time, up to a minute. `kubernetesLease` gives up after its own `timeLimit`, which does not double.
    *
    * @default Five times the member's `timeout`, and at least 5000

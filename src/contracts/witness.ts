@@ -13,11 +13,12 @@
  * Kubernetes and the built-in stores that are given a URL and no `driver` are called from a separate thread during such
  * a block. A call's signal aborts when the member has closed, or after 10 s or one `timeout`, whichever is longer.
  *
- * Several members can share one witness. If you write a witness on `pg`, give it its own pool, or some of your own
- * queries may go untraced.
+ * Several members can share one witness. If you write one on `pg`, give it its own pool, or some of the application's
+ * queries may be missing from its traces.
  *
  * A wrapper around a built-in store must pass the signal on unchanged, because it also tells that store what the call
- * is for. One that both replaces the signal and encodes the texts can keep a leader on a read-only Postgres.
+ * is for. A wrapper that both replaces the signal and encodes the texts can let a leader stay on a Postgres server that
+ * has turned read-only.
  *
  * @example A witness for members in one process
  * ```ts

@@ -78,9 +78,9 @@ const FIRST_RETRY = 200;
  * have lacked it: 20 times the number of known addresses, divided by the number of addresses in the reply. It is
  * dropped at once if `clusterSize` shows that the reply is the whole list.
  *
- * Route 53 and Cloud Map send such partial replies. With fixed voters, wait there until a replaced voter has stopped
- * before you replace the next. Remove an SRV record before its target, because one target that does not resolve fails
- * the lookup, and a starting member then finds no peers.
+ * Route 53 and Cloud Map send such partial replies. With those and fixed voters, wait until a replaced voter has
+ * stopped before you replace the next. Remove an SRV record before its target, because one target that does not resolve
+ * fails the lookup, and a starting member then finds no peers.
  *
  * In Kubernetes, point it at a headless Service with `publishNotReadyAddresses`. This needs no permissions. Because of
  * DNS caching, new pods are found within 5 to 30 s.

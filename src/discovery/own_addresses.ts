@@ -11,8 +11,8 @@ import { type Address, canonicalAddress, isLoopback } from "../base/address.ts";
  * multihomed machine may resolve it to an address that the member does not advertise. Members on one machine are
  * distinguished by port, or by address if they bind different loopback addresses.
  *
- * `local` is empty if the machine's addresses cannot be listed. A member whose name gives another of them then counts
- * itself twice. That is safe, but in a list of three it needs the votes of both others.
+ * `local` is empty if the machine's addresses cannot be listed. A member whose host name resolves to an address that it
+ * does not advertise then counts itself twice. That is safe, but in a list of three it needs the votes of both others.
  */
 export function isOwnAddress(host: string, port: number, source: string, local: ReadonlySet<string>): boolean {
   const own = hostOf(source);

@@ -5,7 +5,7 @@
  * In Postgres:
  *
  * - It needs advisory locks and `DO` blocks, which a compatible database such as CockroachDB may lack.
- * - To fence over a thousand shards at once, raise `max_locks_per_transaction`.
+ * - To fence more than a thousand shards at once, raise `max_locks_per_transaction`.
  * - When a successor ends the session of frozen work, that work gets an error for a closed connection. Rarely, the
  *   error reaches the connection's next user, which behind a pooler can be another client.
  * - Prisma 6 with `engineType = "client"` loses a connection of its pool for each ended session.

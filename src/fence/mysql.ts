@@ -147,7 +147,9 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
 
 /**
  * Returns a value that differs for each transaction of a connection. Real transaction ids need the privilege PROCESS.
- * mysql2's `resetOnRelease` hides a rollback from `save`, which matters if another statement deadlocks meanwhile.
+ *
+ * mysql2's `resetOnRelease` hides a rollback from this check. If another statement deadlocks during `save`, the
+ * progress can then commit without the application's writes.
  */
 async function transactionCount(tx: Transaction): Promise<string> {
   const counts = await tx.run("SHOW SESSION STATUS WHERE Variable_name IN ('Com_begin', 'Com_commit', 'Com_rollback')");

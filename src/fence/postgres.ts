@@ -2,8 +2,9 @@
  * The fence's table in Postgres. Any error aborts the application's transaction there, so this file checks conditions
  * such as a missing table beforehand, and never tries a statement to see whether it fails.
  *
- * It must not run behind pgpool. If `write_function_list` is set, pgpool sends `PREPARE_SQL` to a standby, where it
- * fails. By its documentation, pgpool can also mistake a session that the fence terminates for a failed server.
+ * The fence does not work through pgpool. If `write_function_list` is set, pgpool sends `PREPARE_SQL` to a standby,
+ * where it fails. By its documentation, pgpool can also mistake a session that the fence terminates for a failed
+ * server.
  *
  * @module
  */

@@ -27,8 +27,8 @@ export interface JobContext {
    * Reads the lease. With fixed voters, the next run can begin sooner than this says if only just enough of them are
    * running and one of those restarts.
    *
-   * @returns The ms for which no other member can begin this job. Renewals extend it. Once it has been 0, the run is
-   * lost.
+   * @returns The ms for which no other member can begin this job. Renewals extend it. Once a call has returned 0, the
+   * run is lost.
    */
   remaining(): number;
 }

@@ -26,9 +26,9 @@ const NO_PROVIDER = "instrument() reports nothing, because OpenTelemetry has no 
 /** Options for {@linkcode instrument}. */
 export interface InstrumentOptions {
   /**
-   * The OpenTelemetry `MeterProvider` to use.
+   * The OpenTelemetry `MeterProvider` to use. A global provider may come from any version 1 of `@opentelemetry/api`.
    *
-   * @default The global provider, which any version 1 of `@opentelemetry/api` must already have registered
+   * @default The global provider, which must already be registered
    */
   readonly meterProvider?: { getMeter(name: string): object };
   /**

@@ -21,9 +21,10 @@ export type WorkDecorator<Context> = <Method extends (context: Context) => unkno
 /** Options for {@linkcode Scheduled}: those of `schedule`, and those of `@Cron` that keep their meaning. */
 export interface ScheduledOptions extends Omit<ScheduleOptions, "timezone"> {
   /**
-   * The name that identifies this job in the cluster, at most 60 bytes.
+   * The name that identifies this job in the cluster, at most 60 bytes. Set it if you use a minifier, which changes the
+   * default.
    *
-   * @default The names of the class and the method, such as `"ReportService.send"`. A minifier changes those.
+   * @default The names of the class and the method, such as `"ReportService.send"`
    */
   readonly name?: string;
   /**
@@ -93,13 +94,13 @@ export interface LeadingOptions extends Pick<WhileLeadingOptions, "backoff"> {
  * its context aborts, or it must return its clean-up. Invalid options fail the bootstrap with a `TypeError` or a
  * `RangeError`. So does a class that two modules list under the same token.
  *
- * Each object of the class runs the method. That goes unnoticed if the class has a second token with `useClass`, so use
- * `useExisting` for an alias. It also goes unnoticed if a module is imported both plainly and with options, or is
- * registered twice with a new function or client in its options each time.
+ * Each instance of the class runs the method. The bootstrap does not detect a second instance if the class has a second
+ * token with `useClass`, so use `useExisting` for an alias. Nor does it if a module is imported both plainly and with
+ * options, or is registered twice with a new function or client in its options each time.
  *
- * To run the method on several objects on purpose, provide each under a token of its own, or register a dynamic module
- * so that each object injects different values. A test that replaces those values with one mock must replace the class
- * too.
+ * To run the method on several instances on purpose, provide each under a token of its own, or register a dynamic
+ * module so that each instance injects different values. A test that replaces those values with one mock must replace
+ * the class too.
  *
  * @param options The election, and how long the member stays out of it after the method throws, in ms.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.

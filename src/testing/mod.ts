@@ -5,11 +5,11 @@
  * - {@linkcode memoryNetwork} runs real members in virtual time, with partitions, delay and loss.
  * - {@linkcode checkWitness} tests that a witness which you have written keeps the contract of `Witness`.
  *
- * A fake or a network does not show that your options lack a `secret` or `cluster`.
+ * Neither a fake nor a network in memory notices that your options lack a `secret` or `cluster`.
  *
- * Both use a store that you have written as it is. If a test has reached your application's records that way, remove
- * each job that `democracy jobs` lists with the test's time, and restart the application. Keep any `runOnce` that had
- * finished before the test, or it runs again. Removing a job also ends its pause.
+ * Neither replaces a store that you have written yourself, so a test can reach your application's records through it.
+ * If that has happened, remove each job that `democracy jobs` lists with the test's time, and restart the application.
+ * Keep any `runOnce` that had finished before the test, or it runs again. Removing a job also ends its pause.
  *
  * @example
  * ```ts

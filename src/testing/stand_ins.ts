@@ -1,6 +1,6 @@
 /**
- * Replaces the package's stores with memory in a test. A record with the test's time would make the application skip its
- * jobs. A wrapper that spreads one of these stores is replaced too, and any other wrapper is not.
+ * Replaces the package's stores with memory in a test. A record with the test's time would make the application skip
+ * its jobs. A wrapper that copies one of these stores with `...` is replaced too. No other wrapper is.
  *
  * @module
  */
@@ -11,8 +11,8 @@ import type { Witness } from "../contracts/witness.ts";
 import { MemoryWitness } from "./memory_witness.ts";
 
 /**
- * Returns the `Platform.standIn` of one fake or network. Stores with the same location share their memory, as they would
- * share their records. So do all Leases, since a Lease belongs to one service.
+ * Returns the `Platform.standIn` of one fake or network. Stores with the same location share their memory, as they
+ * would share their records. So do all Leases, since a Lease belongs to one service.
  */
 export function standIns(clock: Clock): (store: Witness) => Witness {
   const memories: { readonly location: readonly unknown[]; readonly memory: Witness }[] = [];

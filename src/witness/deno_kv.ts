@@ -20,16 +20,15 @@ export type { DenoKvAtomic, DenoKvClient } from "./deno_kv/client.ts";
  *
  * All members must open the same database. A file serves the processes of one machine. With a file inside each
  * container, or a database in memory, each replica elects its own leader. The member warns where it can see that, and
- * it sees more of a URL than of an open database. In Deno, the warnings about a file need `--allow-read` and
- * `--allow-sys`. Only Linux reveals a file on NFS, SMB or Ceph.
+ * it sees more of a URL than of an open database. Only on Linux can it see that a file is on NFS, SMB or Ceph.
  *
- * With a URL, it opens the database itself, and closes it after the last member. It creates a missing file. Deno
- * needs `--unstable-kv`, or `"unstable": ["kv"]` in `deno.json`, and Node and Bun need the package `@deno/kv`. Without
- * them, `ready` rejects with a `WitnessError`. Members in all three runtimes can share one database. With an open
- * database, await the member's `close()` before you close it.
+ * With a URL, it opens the database itself, and closes it after the last member. It creates a missing file, but not the
+ * file's directory. Deno needs `--unstable-kv`, or `"unstable": ["kv"]` in `deno.json`, and Node and Bun need the
+ * package `@deno/kv`. Without them, `ready` rejects with a `WitnessError`. Members in all three runtimes can share one
+ * database. With an open database, await the member's `close()` before you close it.
  *
- * A file's directory must exist. Deno needs permission to read and write the file, or to reach the server and read the
- * variable with its token.
+ * Deno needs permission to read and write the file, or to reach the server and read the variable with its token. The
+ * warnings about a file also need `--allow-read` and `--allow-sys`.
  *
  * @param client An open `Deno.Kv`, that of `@deno/kv`, the path of a file, or the `https://` URL of a KV Connect
  * server, whose token is in the variable `DENO_KV_ACCESS_TOKEN`. A path or URL may follow `denokv:`. The type allows

@@ -40,14 +40,14 @@ export interface MysqlTableOptions {
  *
  * In a URL, `ssl=true` means `ssl-mode=VERIFY_IDENTITY`, and `PREFERRED` means `REQUIRED`. An unknown parameter is
  * ignored, unless its name suggests TLS, a password or another database, as `useSSL` does. Such a URL is refused.
+ * Prisma's `sslaccept=strict` checks the CA and the host name, and its `accept_invalid_certs` checks nothing.
  *
- * Prisma's `sslaccept=strict` checks the CA and the host name, and its `accept_invalid_certs` checks nothing. A
- * `PoolCluster` is refused, and a client's listeners do not run for the witness's connections. If the server locks an
- * account after wrong passwords, give the witness an account of its own, because it keeps retrying.
+ * If the server locks an account after wrong passwords, give the witness an account of its own, because it keeps
+ * retrying.
  *
- * @param client A `mysql://` or `mariadb://` URL, or a pool or connection of `mysql2` or `mysql2/promise`. A client
- * only lends its settings, so its transactions and its queue do not affect the witness. The type allows `undefined` so
- * that you can pass an environment variable.
+ * @param client A `mysql://` or `mariadb://` URL, or a pool or connection of `mysql2` or `mysql2/promise`. A
+ * `PoolCluster` is refused. A client only lends its settings, so its transactions, its queue and its listeners do not
+ * affect the witness. The type allows `undefined` so that you can pass an environment variable.
  * @param options The table, the `driver`, and `proofs` and `directory`, by which members on one machine detect each
  * other's crashes.
  * @returns The value for the option `witness`.

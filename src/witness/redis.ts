@@ -28,11 +28,11 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client
  * the witness takes some seconds to notice a later call, and two members can lead meanwhile.
  *
  * A URL takes the parameters `user`, `password`, `db`, `family`, `sslmode` and `sslrootcert`. Others that may concern
- * TLS, a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored. A URL may
- * also begin with `valkey://` or `valkeys://`.
+ * TLS, a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored.
  *
- * @param client A `redis://` or `rediss://` URL, or a client of the package `ioredis`, or of `redis` from version 4 on.
- * A client may still be connecting. The type allows `undefined` so that you can pass an environment variable.
+ * @param client A `redis://`, `rediss://`, `valkey://` or `valkeys://` URL, or a client of the package `ioredis`, or of
+ * `redis` from version 4 on. A client may still be connecting. The type allows `undefined` so that you can pass an
+ * environment variable.
  * @param options The `driver`, and `proofs` and `directory`, by which members on one machine detect each other's
  * crashes.
  * @returns The value for the option `witness`.

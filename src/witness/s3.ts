@@ -34,13 +34,13 @@ export interface S3Options extends StoreOptions {
  * Before its first write, it checks on the object `PREFIX/probe` that the store heeds `If-None-Match` and `If-Match`.
  * If not, every write fails.
  *
- * It loads the package `@aws-sdk/client-s3`, also for a client. If that is not installed, `ready` rejects with a
- * `WitnessError`. With a URL it has a client of its own, which closes after the last member and keeps no idle process
- * alive. With your client, await the member's `close()` before you destroy the client.
+ * It loads the package `@aws-sdk/client-s3`, also for a client, so a bundle must pass `driver` either way. If the
+ * package is not installed, `ready` rejects with a `WitnessError`. With a URL it has a client of its own, which closes
+ * after the last member and keeps no idle process alive. With your client, await the member's `close()` before you
+ * destroy the client.
  *
  * In your own client of an SDK older than 3.1123, a failed renewal of credentials can end the process, or never be
  * retried. If your store refuses the SDK's checksums, give that client `requestChecksumCalculation: "WHEN_REQUIRED"`.
- * In a bundle, pass `driver` even with a client.
  *
  * A URL without `region` uses the SDK's. If it has an `endpoint`, it uses `AWS_REGION` or else `us-east-1`, and `auto`
  * for R2.

@@ -6,8 +6,8 @@
  *   while the main thread is blocked.
  * - To make esbuild write the worker as a separate file, add the entry point `democracy-worker=@polis/democracy/worker`
  *   and the flag `--out-extension:.js=.mjs`.
- * - Preloads, such as a monitoring agent, do not run in the worker, but one that shifts `Date` must. Write a JavaScript
- *   module that imports the preload and then this module, and give its URL as `workerUrl`.
+ * - Preloads, such as a monitoring agent, do not run in the worker. If one shifts `Date`, it must run there too, so
+ *   write a JavaScript module that imports the preload and then this module, and give its URL as `workerUrl`.
  *
  * @module
  */

@@ -26,7 +26,7 @@ export type Subject =
 
 /**
  * The `event` field of a log line. `docs/operating/logging.md` explains each value. A healthy start, deploy or stop
- * must log no `-failed`, even if the store takes 300 ms to respond.
+ * must log no event that ends in `-failed`, even if the store takes 300 ms to respond.
  */
 export type LogEvent =
   | `${Subject}-${"failed" | "recovered"}`

@@ -49,8 +49,8 @@ export interface JobAdmin {
    * Lets no run begin, unless it is triggered. A run in progress goes on. A firing that has begun gets its further
    * attempts after `resume`, and the calls of a `runOnce` wait until then, with a warning.
    *
-   * A run can still begin for 35 s, whatever `poll` is. A member whose copy of the commands is older than that reads
-   * the store first, and starts nothing while that fails.
+   * A run can still begin for 35 s, whatever `poll` is. A member that has not read the commands for that long reads
+   * them before a run, and starts nothing while that read fails.
    *
    * @param name The job's name.
    * @returns A promise that resolves once the command is stored.
@@ -58,7 +58,7 @@ export interface JobAdmin {
   pause(name: string): Promise<void>;
   /**
    * Ends a pause. The firings that fell into it are not made up, and are logged as skipped only with `catchUp: "all"`.
-   * Those that were missed before it run as `catchUp` says. A waiting `runOnce` goes on within about 4 s.
+   * Firings that were missed before the pause run as `catchUp` says. A waiting `runOnce` goes on within about 4 s.
    *
    * @param name The job's name.
    * @returns A promise that resolves once the command is stored.

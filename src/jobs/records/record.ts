@@ -59,7 +59,7 @@ export interface RunInfo {
   readonly outcome: "running" | "succeeded" | "failed" | "lost";
   /**
    * The error's message in at most 300 bytes, with `…` where it was cut, or `null`. For a thrown object without a
-   * `message`, it is the contents, with `***` for whatever is named like a password, token or secret.
+   * `message`, it shows the object's properties, with `***` for whatever is named like a password, token or secret.
    */
   readonly error: string | null;
   /** Set if an operator has cancelled it, or the attempts that would have followed it. */

@@ -228,7 +228,7 @@ function workload(options: ManifestOptions): Manifest {
       minReadySeconds: settlingOf(options),
       serviceName: options.service,
       selector: selectorOf(options),
-      // "OrderedReady" would deadlock: it creates no pod until the lower ones are ready, and they need a quorum for that.
+      // "OrderedReady" would deadlock: it creates no pod until the lower ones are ready, which takes a quorum.
       podManagementPolicy: "Parallel",
       updateStrategy: { type: options.updateStrategy === "rolling" ? "RollingUpdate" : "OnDelete" },
       template,

@@ -4,8 +4,8 @@
  * A character that the encoding lacks is stored as an escape like `{U+0141}`. All others are stored unchanged, so rows
  * without escapes keep their keys and texts.
  *
- * Whoever converts such a database to UTF8 must replace the escapes, or a job or cluster with one in its name loses its
- * record.
+ * The fence's table uses the same escapes. Whoever converts such a database to UTF8 must replace them in both tables,
+ * or a job or cluster with an escape in its name loses its record.
  *
  * @module
  */

@@ -1,4 +1,6 @@
-/** Holds "What each set-up cannot do" in docs/start/choosing.md, and its advice, on whole members in virtual time. */
+/**
+ * Checks "What each set-up cannot do" in docs/start/choosing.md, and its advice, on real members in virtual time.
+ */
 
 import { assert, assertEquals } from "@std/assert";
 import { onLeader, onOwner } from "../../../src/http/mod.ts";

@@ -3,8 +3,8 @@
  * the first would otherwise win every shard before it has heard of the others.
  *
  * The member lists the shards meanwhile, so its peers count it in their placement. An owner of any of the shards ends
- * the wait, even one that is still stopping: this is then no such start, that member lacks the option, or its wait is
- * over. Names that `update` adds during the wait are held back with the rest.
+ * the wait, even one that is still stopping. It shows that the members did not start together, or that the owner lacks
+ * the option or has finished its own wait.
  *
  * @module
  */
