@@ -275,7 +275,6 @@ export const EVENTS = [
     for (const machine of new Set(it.placement.machines)) it.cutOff(it.podsOn(machine));
     loseStore(it, 3 * SECOND);
   }),
-  // A partition before the loss can make the wait longer than the outage: up to 140 s.
   row("A newcomer is cut off, and 1 s later the rest are lost", [witness, machines], (it) => {
     loseAllButNewcomer(it, () => it.run(SECOND));
   }),

@@ -88,6 +88,13 @@ Deno.test("so are the times in its notes", () => {
   expectTime(`up to ${parseFloat(timeAbout("Redis", "record"))} s`, ["The store loses the record"], ["Redis"]);
 });
 
+Deno.test("so are the times of the other waits for missing voters", () => {
+  const [afterMachine] = filledIn("docs/setups/stores.md", "losing a machine can leave it without a leader for …");
+  expectTime(afterMachine, ["Machine a is lost"], ["young"]);
+  const [afterPartition] = filledIn(CHOOSING, "After a network partition, it can last …");
+  expectTime(afterPartition, ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
+});
+
 Deno.test("so are the times in its comparison with locks", () => {
   const timesOf = (title) => timesIn(rowOf(title, "When a lock is better").at(-1));
   expectTime(timesOf("The leader crashes").at(-1), CRASH, STORES);

@@ -137,7 +137,6 @@ it("the schedule sends each day's report once, also after a failure and for days
 const skip = spawnSync("redis-server", ["--version"]).status !== 0 &&
   "there is no redis-server here: it is in Debian's package redis-server";
 
-// The recipe does not resign if the leader cannot reach Redis. It logs the errors, and keeps the lead.
 it("BullMQ hands its jobs to the leader only, loses none, and logs one that fails", { skip }, async (t) => {
   const { Queue } = createRequire(`${EXAMPLES}/`)("bullmq");
   // Relative, because the path of a socket has room for about 100 bytes.

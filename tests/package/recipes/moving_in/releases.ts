@@ -97,7 +97,6 @@ export const ADVISORY_LOCK: Move = {
   recipe: MEMBER + LOGS_REFUSALS + await docBlock("js", "// With Postgres's advisory lock"),
 };
 
-/** Keeps ioredis's limit in `maxRetriesPerRequest`. With `null`, redlock waits for as long as a server is down. */
 const REDLOCK_CLIENT = `import Redis from "ioredis"; import Redlock from "redlock";
   const redlock = new Redlock([new Redis(process.env.DATABASE_URL)], { automaticExtensionThreshold: 29_000 });
   redlock.on("error", () => log("refused"));`;
