@@ -18,7 +18,7 @@ const JOBS = 18;
 export const KUBERNETES_USAGE =
   `Usage: deno task bench --kubernetes [--smoke] [--scene NAME]... [--pods N]... [--jobs N]
 
-Prints the load on a real API server, and the seconds without a leader or a ready pod, beside client-go, in 12 minutes.
+Prints the load on a real API server, and the seconds without a leader or a ready pod, beside client-go, in 15 minutes.
 Needs Linux, root, iproute2, nftables, util-linux, Go and Node, and is skipped without them.
 Exits with 1 if a scene does not finish, or has two leaders at once. The pods' logs go to tmp/bench_kubernetes.
 

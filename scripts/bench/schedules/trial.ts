@@ -93,7 +93,7 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
   const elected = await sumOf(members, "elected");
   await sleep((bursts[1] ?? end) - MARGIN - Date.now());
   const peak = greatest(members.map(({ pid }) => memoryOf(pid, "VmHWM")));
-  await sleep(end - MARGIN - Date.now());
+  await sleep(Math.max(0, end - MARGIN - Date.now()));
   while (await sumOf(members, "runs") - earlier < firings && Date.now() < end + STRAGGLING) await sleep(250);
   const after = await read(cluster);
   const changes = await sumOf(members, "elected") - elected;
