@@ -123,24 +123,20 @@ Deno.test({
   },
 });
 
-await serverTest([], "denoKv: a newcomer with another database warns, if it hears the leader", async () => {
+await serverTest([], "denoKv: a newcomer with another database fails, if it hears the leader", async () => {
   using one = await Deno.openKv(":memory:");
   using other = await Deno.openKv(":memory:");
   const peers = await freeAddresses(2);
   const join = (kv: Deno.Kv, source: string): Democracy =>
     new Democracy({ ...QUICK, cluster: "billing", source, peers, witness: denoKv(kv, PLAIN) });
-  const { warn } = console;
-  const warnings: string[] = [];
-  console.warn = (text) => warnings.push(text);
-  try {
-    await using first = join(one, peers[0]!);
-    await until("a leader", () => first.isLeader());
-    await using second = join(other, peers[1]!);
-    await until("a warning", () => warnings.some((text) => text.includes("witness does not hold")));
-    assertEquals(second.isLeader(), false);
-  } finally {
-    console.warn = warn;
-  }
+  await using first = join(one, peers[0]!);
+  await until("a leader", () => first.isLeader());
+  await using second = join(other, peers[1]!);
+  const errors: string[] = [];
+  second.on("error", (error) => errors.push(String(error)));
+  await until("an error", () => errors.length > 0);
+  assertMatch(errors[0]!, /^WitnessError: .* writes to another store than this member/u);
+  assertEquals(second.isLeader(), false);
 });
 
 await serverTest([], "docs/setups/deno-kv.md: the programs lead", async () => {
