@@ -9,7 +9,7 @@ import { builtin } from "../base/builtin.ts";
 import { onAbort } from "../base/abort.ts";
 import { isError } from "../base/error_code.ts";
 import type { SecretFollower } from "./secret_source.ts";
-import { isComment, secretsOfFile } from "./secret_text.ts";
+import { secretsOfFile } from "./secret_text.ts";
 
 /** The polling interval in ms. Polling also notices the swapped symlinks of a Kubernetes volume. */
 const POLL = 500;
@@ -64,6 +64,5 @@ function readOrError(path: string): (string | null)[] | Error {
 
 async function applySecrets(secret: (string | null)[] | Error, follower: SecretFollower): Promise<void> {
   if (isError(secret)) throw secret;
-  if (secret.length === 1 && isComment(secret[0] ?? "")) throw new TypeError("The secret file has only a comment");
   await follower.update({ secret });
 }

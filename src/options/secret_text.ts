@@ -14,8 +14,7 @@ import { isEmptyValue, type Variables } from "./variables.ts";
 /** A prefix that marks the rest of its line as a secret, even if that looks like a comment or a heading. */
 const LITERAL = "(secret) ";
 
-/** Whether a line looks like a comment. If it is the only line of a text, `secretsIn` still takes it for the secret. */
-export function isComment(line: string): boolean {
+function isComment(line: string): boolean {
   // "# " followed by a single word with unusual punctuation does not match, because it may be a generated password.
   return /^\s*#+($|\s+([\p{L}\p{N}+/=_.:-]+$|\S+\s))/u.test(line);
 }
@@ -24,7 +23,8 @@ export function isComment(line: string): boolean {
  * Parses one secret per line, ignoring a byte order mark, trailing whitespace, empty lines and comments. The first
  * secret encrypts, and all can decrypt. `origin` names the text in errors.
  *
- * @throws {TypeError} If it is unclear whether a line is a secret. The message gives its number, never its contents.
+ * @throws {TypeError} If there are only comments, or if it is unclear whether a line is a secret. The message never
+ * quotes a line.
  *
  * @example
  * ```ts
@@ -41,11 +41,13 @@ export function secretsIn(text: string, origin: string): (string | null)[] {
 export function secretLinesIn(text: string, origin: string): string[] {
   const lines = text.replace(/^\uFEFF/u, "").split("\n").map((line) => line.trimEnd());
   const written = lines.filter((line) => line !== "");
-  // The only line must be the secret, and secrets may begin with "#".
-  if (written.length === 1) return written;
-  if (written.length > 1 && written.every(isComment)) {
-    throw new TypeError(`Cannot join: ${origin} has no secret, because every line of it is a comment`);
+  if (written.length > 0 && written.every(isComment)) {
+    throw new TypeError(
+      `There is no secret in ${origin}, only a comment. If that is the secret, begin its line with "${LITERAL}"`,
+    );
   }
+  // A lone line leaves no doubt about which one is meant.
+  if (written.length === 1) return written;
   return lines.filter((line, index) => {
     if (line === "" || isComment(line)) return false;
     const doubt = doubtAbout(line);

@@ -63,11 +63,20 @@ Deno.test("a comment beside another line is no key", () => {
   for (const comment of ["# production secret", "  # indented", `# ${OLD}`, "#\ttab", "## Title", "#", "#########"]) {
     assertEquals(secretsIn(`${comment}\n${NEW}\n${comment}\n(unsealed)`, "X"), [NEW, null], comment);
   }
-  assertThrows(() => read("# the secret\n# goes here\n"), TypeError, "has no secret");
 });
 
-Deno.test("the only line is the key, whatever it looks like", () => {
-  for (const line of ["#abc", "# two words", `"${NEW}"`, `  ${NEW}`, "***"]) assertEquals(read(`\n${line}\n`), [line]);
+Deno.test("a template whose value is empty is refused, unless its comment is marked as the secret", () => {
+  for (const text of ["# production secret\n\n", "#", "# the secret\n# goes here\n"]) {
+    assertThrows(() => read(text), TypeError, "only a comment");
+    assertThrows(() => secretsIn(text, "DEMOCRACY_SECRET"), TypeError, "no secret in DEMOCRACY_SECRET");
+  }
+  assertEquals(read("(secret) # two words\n"), ["# two words"]);
+});
+
+Deno.test("a lone line that is no comment is the key, whatever it looks like", () => {
+  for (const line of ["#abc", "# x9$Lk2@pQ7zR4!vB8nM", `"${NEW}"`, `  ${NEW}`, "***"]) {
+    assertEquals(read(`\n${line}\n`), [line]);
+  }
   assertEquals(read([0x41, 0x00, 0xff, 0x42]), ["A\0\uFFFDB"]);
 });
 
