@@ -43,7 +43,8 @@ export function secretLinesIn(text: string, origin: string): string[] {
   const written = lines.filter((line) => line !== "");
   if (written.length > 0 && written.every(isComment)) {
     throw new TypeError(
-      `There is no secret in ${origin}, only a comment. If that is the secret, begin its line with "${LITERAL}"`,
+      `Cannot join: ${origin} has only a comment. Put the secret there. If running members use that comment as ` +
+        `their secret, begin its line with "${LITERAL}"`,
     );
   }
   // A lone line leaves no doubt about which one is meant.

@@ -68,7 +68,7 @@ Deno.test("a comment beside another line is no key", () => {
 Deno.test("a template whose value is empty is refused, unless its comment is marked as the secret", () => {
   for (const text of ["# production secret\n\n", "#", "# the secret\n# goes here\n"]) {
     assertThrows(() => read(text), TypeError, "only a comment");
-    assertThrows(() => secretsIn(text, "DEMOCRACY_SECRET"), TypeError, "no secret in DEMOCRACY_SECRET");
+    assertThrows(() => secretsIn(text, "DEMOCRACY_SECRET"), TypeError, "DEMOCRACY_SECRET has only a comment");
   }
   assertEquals(read("(secret) # two words\n"), ["# two words"]);
 });
