@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
 import { groupOf } from "../../../../scripts/test/groups.ts";
+import { DIFFERENCES, JOB_DIFFERENCES } from "../../model/differences.ts";
 import { EQUIVALENT } from "./equivalent.ts";
 import { JOBS } from "./jobs.ts";
 import { MUTANTS, OUTSIDE_KERNEL } from "./mod.ts";
@@ -8,7 +9,8 @@ import { mutate } from "./plant.ts";
 import { WITNESS } from "./witness.ts";
 
 Deno.test("every mutant can still be planted", () => {
-  const stale = [...MUTANTS, ...WITNESS, ...JOBS, ...EQUIVALENT].flatMap(({ bug, changes }) => {
+  const ofModels = [DIFFERENCES, JOB_DIFFERENCES].flatMap(Object.entries).map(([bug, changes]) => ({ bug, changes }));
+  const stale = [...MUTANTS, ...WITNESS, ...JOBS, ...EQUIVALENT, ...ofModels].flatMap(({ bug, changes }) => {
     try {
       mutate(changes);
       return [];
