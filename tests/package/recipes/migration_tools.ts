@@ -3,6 +3,7 @@
 import { assert, assertMatch, assertStringIncludes } from "@std/assert";
 import { docBlock } from "../../../support/harness/doc_pages.ts";
 import { startMysql } from "../../../support/harness/mysql_servers.ts";
+import { installPackages } from "../../../support/harness/packages.ts";
 import { ROOT } from "../../../support/base/process.ts";
 import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { rowOf } from "../../../support/base/versions.ts";
@@ -10,7 +11,15 @@ import { IS_FULL_RUN } from "../../../support/base/full_run.ts";
 import { Project } from "./project.ts";
 
 const DIALECTS = { postgres: "postgresql", mysql: "mysql" };
-/** Its packages must have the very same version. */
+
+/** MikroORM's packages must have the very same version, and its command can lag behind the others in a registry. */
+async function mikroOrmPackages(major) {
+  await using project = new Project();
+  const range = rowOf("@mikro-orm/cli").find((each) => each.startsWith(major));
+  await installPackages(project.folder, [`@mikro-orm/cli@${range}`]);
+  const { version } = JSON.parse(await Deno.readTextFile(`${project.folder}/node_modules/@mikro-orm/cli/package.json`));
+  return ["core", "cli", "postgresql", "mysql"].map((name) => `@mikro-orm/${name}@${version}`);
+}
 
 /** Each tool's `files` declare the table `orders`. */
 const TOOLS = {
@@ -32,10 +41,7 @@ const TOOLS = {
     }),
   },
   MikroORM: {
-    packages: (version) =>
-      ["core", "cli", "postgresql", "mysql"].map((name) =>
-        `@mikro-orm/${name}@${rowOf("@mikro-orm/core").find((each) => each.startsWith(version))}`
-      ),
+    packages: mikroOrmPackages,
     args: (words) => ["node_modules/.bin/mikro-orm", ...words, "--run"],
     files: (store, setting) => ({
       "mikro-orm.config.js": `
@@ -143,7 +149,7 @@ export function testTools(titles) {
       for (const title of titles) {
         const rows = ROWS.get(title);
         await using project = new Project();
-        await project.install(["pg", "mysql2", ...TOOLS[rows[0].name].packages(rows[0].version)]);
+        await project.install(["pg", "mysql2", ...await TOOLS[rows[0].name].packages(rows[0].version)]);
         project.write("migrate.mjs", await Deno.readTextFile(`${ROOT}/tests/package/recipes/migrate.mjs`));
         for (const row of rows.filter(({ store }) => IS_FULL_RUN || store === "postgres")) {
           const server = { postgres, mysql }[row.store].url;
