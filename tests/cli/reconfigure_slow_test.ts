@@ -47,7 +47,7 @@ Deno.test("a sidecar without --source is reconfigured while it runs", async (t) 
       await Deno.writeTextFile(file, "");
       await until("it complains", () => sidecar.stderr.includes("Keeping the secrets in use"));
       await Deno.writeTextFile(file, "# the secret goes here\n");
-      await until("it refuses a comment", () => sidecar.stderr.includes("only a comment"));
+      await until("it refuses a comment", () => sidecar.stderr.includes("has only a comment"));
       const secret = "the second secret of all";
       await Deno.writeTextFile(file, secret);
       const options = { ...QUICK, peers, voters: peers, secret, eligible: false, logger: quiet };
